@@ -4,6 +4,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.IpFamilyPolicy;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
@@ -50,6 +51,7 @@ public final class ServiceBuilder {
   }
 
   private boolean clientAffinity;
+  private Omissions omissions = Omissions.NONE;
 
   public static ServiceBuilder service(String name) {
     return new ServiceBuilder(
@@ -227,6 +229,11 @@ public final class ServiceBuilder {
     return this;
   }
 
+  public ServiceBuilder without(Omissions omitted) {
+    omissions = omitted;
+    return this;
+  }
+
   public Service build() {
     return new Service(
         key,
@@ -253,6 +260,7 @@ public final class ServiceBuilder {
         probePort,
         clientAffinity,
         exposure,
-        Map.of());
+        Map.of(),
+        omissions);
   }
 }

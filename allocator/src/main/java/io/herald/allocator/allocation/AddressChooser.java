@@ -111,7 +111,8 @@ final class AddressChooser {
    * unknown. That can last for a moment after the namespace is within the limit again.
    */
   private boolean isOverBudget(Service service) {
-    return service.isReduced() || namespacesOverBudget.contains(service.key().namespace());
+    return service.omissions().overBudget()
+        || namespacesOverBudget.contains(service.key().namespace());
   }
 
   private static Choice.None overBudget(Service service) {
@@ -219,7 +220,7 @@ final class AddressChooser {
 
   private boolean isAvailable(IpAddress address, AddressPool pool, Service service) {
     return table.isAvailable(
-        address, pool, service.key(), SharingKey.of(service), Set.copyOf(service.ports()));
+        address, pool, service.key(), SharingKey.of(service), service.usedPorts());
   }
 
   private Cause shortage(Service service, IpStack stack) {
@@ -278,8 +279,8 @@ final class AddressChooser {
   private Optional<Choice.None> refusal(
       Service service, IpAddress address, SharingKey key, boolean alreadyHas) {
     return refusalIfOccupied(address, alreadyHas)
-        .or(() -> table.conflict(address, service.key(), key, service.ports()))
-        .or(() -> alreadyHas ? Optional.empty() : table.unknownPorts(address, service.ports()))
+        .or(() -> table.conflict(address, service.key(), key, service.usedPorts()))
+        .or(() -> alreadyHas ? Optional.empty() : table.unknownPorts(address, service.usedPorts()))
         .or(() -> alreadyHas ? Optional.empty() : refusalIfLeased(service, address));
   }
 
@@ -493,11 +494,7 @@ final class AddressChooser {
         .or(
             () ->
                 table.firstFor(
-                    usable,
-                    family,
-                    direction,
-                    SharingKey.of(service),
-                    Set.copyOf(service.ports())));
+                    usable, family, direction, SharingKey.of(service), service.usedPorts()));
   }
 
   private static Choice.None incompatible(AddressPool pool) {

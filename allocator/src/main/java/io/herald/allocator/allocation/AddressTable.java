@@ -6,6 +6,7 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.model.snapshot.UsedPorts;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -32,6 +33,9 @@ final class AddressTable {
   private static final class Use {
     final Map<ServicePort, ServiceKey> ports = new HashMap<>(4);
     final TreeMap<ServiceKey, SharingKey> services = new TreeMap<>();
+
+    /** The first Service on this address whose ports are unknown. */
+    Optional<ServiceKey> withUnknownPorts = Optional.empty();
 
     boolean allows(SharingKey key) {
       return services.values().stream().allMatch(holder -> holder.allows(key));
@@ -188,7 +192,7 @@ final class AddressTable {
    * their sharing keys differ, or a port is taken. Returns empty if there is no conflict.
    */
   Optional<Choice.None> conflict(
-      IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
+      IpAddress address, ServiceKey service, SharingKey key, UsedPorts ports) {
     Use use = uses.get(address);
     if (use == null) {
       return Optional.empty();
@@ -205,8 +209,7 @@ final class AddressTable {
               mismatch.get().error(),
               mismatch.get().fix() + ", or ask for another address than " + address));
     }
-    return ports.stream()
-        .filter(port -> !port.equals(ServicePort.UNREAD))
+    return ports.known().stream()
         .filter(port -> !service.equals(use.ports.getOrDefault(port, service)))
         .findFirst()
         .map(
@@ -222,33 +225,32 @@ final class AddressTable {
    * Returns a refusal if {@code address} is in use, and either the new Service or one that uses the
    * address has more ports than Herald reads. A port conflict cannot be ruled out then.
    */
-  Optional<Choice.None> unknownPorts(IpAddress address, Collection<ServicePort> ports) {
+  Optional<Choice.None> unknownPorts(IpAddress address, UsedPorts ports) {
     Use use = uses.get(address);
-    if (use == null
-        || !(ports.contains(ServicePort.UNREAD) || use.ports.containsKey(ServicePort.UNREAD))) {
+    if (use == null || (ports.complete() && use.withUnknownPorts.isEmpty())) {
       return Optional.empty();
     }
     String whose =
-        ports.contains(ServicePort.UNREAD)
-            ? "this Service"
-            : String.valueOf(use.ports.get(ServicePort.UNREAD));
+        ports.complete() ? use.withUnknownPorts.orElseThrow().toString() : "this Service";
     return Optional.of(
         new Choice.None(
             Unassigned.Cause.PORT_IN_USE,
             "%s cannot be shared".formatted(MetalLbFormat.quoted(address)),
-            "%s has more than %d ports, too many to compare"
+            "%s has more than %d ports, too many to compare, or its namespace is over budget"
                 .formatted(whose, ServicePort.MAX_PORTS),
             "list fewer ports in its spec.ports, or ask for another address"));
   }
 
   /** Records that the Service uses the address and these ports, without checking for conflicts. */
-  void reserve(
-      IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
+  void reserve(IpAddress address, ServiceKey service, SharingKey key, UsedPorts ports) {
     Use use = uses.computeIfAbsent(address, unused -> new Use());
     use.services.put(service, key);
     formerlyUsed.remove(address);
     ofNodes.remove(address);
-    ports.forEach(port -> use.ports.putIfAbsent(port, service));
+    ports.known().forEach(port -> use.ports.putIfAbsent(port, service));
+    if (!ports.complete() && use.withUnknownPorts.isEmpty()) {
+      use.withUnknownPorts = Optional.of(service);
+    }
     if (key.isShareable()) {
       for (Direction direction : Direction.values()) {
         sharedAddresses
@@ -264,11 +266,7 @@ final class AddressTable {
    * sharing key and these ports can share with others.
    */
   Optional<IpAddress> firstFor(
-      AddressPool pool,
-      IpFamily family,
-      Direction direction,
-      SharingKey key,
-      Set<ServicePort> ports) {
+      AddressPool pool, IpFamily family, Direction direction, SharingKey key, UsedPorts ports) {
     return direction.arrange(pool.ranges()).stream()
         .filter(range -> range.family() == family)
         .flatMap(
@@ -303,11 +301,7 @@ final class AddressTable {
    * Returns whether a Service that does not have this address of the pool yet could be given it.
    */
   boolean isAvailable(
-      IpAddress address,
-      AddressPool pool,
-      ServiceKey service,
-      SharingKey key,
-      Set<ServicePort> ports) {
+      IpAddress address, AddressPool pool, ServiceKey service, SharingKey key, UsedPorts ports) {
     return pool.contains(address)
         && !isBarred(pool, address)
         && !users(address).contains(service)
@@ -347,7 +341,7 @@ final class AddressTable {
       Direction direction,
       Optional<IpAddress> free,
       SharingKey key,
-      Set<ServicePort> ports) {
+      UsedPorts ports) {
     SharedAddresses candidates = sharedAddresses.get(new Directed<>(key, direction));
     return candidates == null
         ? Optional.empty()
@@ -358,11 +352,11 @@ final class AddressTable {
             address -> !isBarred(pool, address) && fits(address, key, ports));
   }
 
-  private boolean fits(IpAddress address, SharingKey key, Set<ServicePort> ports) {
+  private boolean fits(IpAddress address, SharingKey key, UsedPorts ports) {
     Use use = uses.get(address);
     return use == null
         || (use.allows(key)
-            && Collections.disjoint(use.ports.keySet(), ports)
+            && Collections.disjoint(use.ports.keySet(), ports.known())
             && unknownPorts(address, ports).isEmpty());
   }
 

@@ -2,10 +2,9 @@ package io.herald.allocator.allocation;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Service;
-import io.herald.model.snapshot.ServicePort;
+import io.herald.model.snapshot.UsedPorts;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * The addresses that are allocated to one Service, with the sharing key and the ports that the
@@ -25,13 +24,12 @@ public record AllocatedAddresses(
     List<IpAddress> addresses,
     String pool,
     SharingKey sharing,
-    Set<ServicePort> ports,
+    UsedPorts ports,
     boolean returning,
     OptionalLong deferredAt) {
 
   public AllocatedAddresses {
     addresses = List.copyOf(addresses);
-    ports = Set.copyOf(ports);
   }
 
   static AllocatedAddresses of(
@@ -41,7 +39,7 @@ public record AllocatedAddresses(
         addresses,
         pool,
         SharingKey.of(service),
-        Set.copyOf(service.ports()),
+        service.usedPorts(),
         returning,
         OptionalLong.empty());
   }
@@ -60,6 +58,6 @@ public record AllocatedAddresses(
    * it cannot cause a new conflict at a shared address.
    */
   boolean covers(AllocatedAddresses wanted) {
-    return sharing.equals(wanted.sharing) && ports.containsAll(wanted.ports);
+    return sharing.equals(wanted.sharing) && ports.covers(wanted.ports);
   }
 }

@@ -15,6 +15,7 @@ import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.model.snapshot.UsedPorts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -298,12 +299,12 @@ final class AllocationPass {
    */
   private void warnOfOversizedFields(ManagedService managed) {
     Service service = managed.service();
-    if (service.isReduced()) {
+    if (service.omissions().overBudget()) {
       // Herald has read this Service only in part, because its namespace exceeds its memory limit.
       // One event on the namespace reports that for all of its Services.
       return;
     }
-    if (Labels.areUnread(service.labels())) {
+    if (service.omissions().labels()) {
       warn(
           managed,
           EventReason.SERVICE_NOT_READ,
@@ -312,7 +313,7 @@ final class AllocationPass {
                   + " remove some labels")
               .formatted(Labels.MAX_LABELS, Labels.MAX_CHARACTERS));
     }
-    if (service.ports().contains(ServicePort.UNREAD)) {
+    if (service.omissions().ports()) {
       warn(
           managed,
           EventReason.SERVICE_NOT_READ,
@@ -338,7 +339,7 @@ final class AllocationPass {
     Service service = managed.service();
     allocations.put(managed.key(), allocated);
     for (IpAddress address : allocated.addresses()) {
-      table.reserve(address, managed.key(), SharingKey.of(service), service.ports());
+      table.reserve(address, managed.key(), SharingKey.of(service), service.usedPorts());
     }
     events.keepPublished(service);
   }
@@ -518,7 +519,7 @@ final class AllocationPass {
   private void reserveForeign(Service service) {
     for (IpAddress address : service.ingress()) {
       if (!table.isUsed(address)) {
-        table.reserve(address, service.key(), SharingKey.NONE, List.of());
+        table.reserve(address, service.key(), SharingKey.NONE, new UsedPorts(List.of(), true));
       }
     }
   }
@@ -624,7 +625,7 @@ final class AllocationPass {
             service, found.addresses(), found.pool(), chooser.isReturning(service));
     allocations.put(managed.key(), allocated);
     for (IpAddress address : found.addresses()) {
-      table.reserve(address, managed.key(), allocated.sharing(), service.ports());
+      table.reserve(address, managed.key(), allocated.sharing(), service.usedPorts());
     }
   }
 

@@ -129,7 +129,7 @@ final class ForeignAddresses {
           fix(why));
       return false;
     }
-    table.reserve(address, service.key(), SharingKey.of(service), service.ports());
+    table.reserve(address, service.key(), SharingKey.of(service), service.usedPorts());
     return true;
   }
 

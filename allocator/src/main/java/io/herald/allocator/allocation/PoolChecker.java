@@ -34,7 +34,7 @@ final class PoolChecker {
           Service holder = snapshot.services().get(key);
           if (holder != null && !key.equals(service.key())) {
             SharingKey sharing = SharingKey.of(holder);
-            addresses.forEach(address -> table.reserve(address, key, sharing, holder.ports()));
+            addresses.forEach(address -> table.reserve(address, key, sharing, holder.usedPorts()));
           }
         });
     chooser = new AddressChooser(this.pools, snapshot, table, Map.of(), Optional.empty());
@@ -87,8 +87,8 @@ final class PoolChecker {
                 Stream.concat(
                     table.describeOccupant(address).stream(),
                     table
-                        .conflict(address, service.key(), key, service.ports())
-                        .or(() -> table.unknownPorts(address, service.ports()))
+                        .conflict(address, service.key(), key, service.usedPorts())
+                        .or(() -> table.unknownPorts(address, service.usedPorts()))
                         .stream()
                         .map(none -> none.error() + "; " + none.detail())))
         .findFirst();

@@ -3,14 +3,13 @@ package io.herald.allocator.allocation;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
-import io.herald.model.snapshot.ServicePort;
+import io.herald.model.snapshot.UsedPorts;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
@@ -22,7 +21,7 @@ import java.util.function.Predicate;
  */
 final class SharedAddresses {
 
-  private record Search(IpRange range, Set<ServicePort> ports) {}
+  private record Search(IpRange range, UsedPorts ports) {}
 
   private record Progress(IpAddress last, int additions) {}
 
@@ -60,7 +59,7 @@ final class SharedAddresses {
    * skipped.
    */
   Optional<IpAddress> first(
-      IpRange range, IpAddress end, Set<ServicePort> ports, Predicate<IpAddress> fits) {
+      IpRange range, IpAddress end, UsedPorts ports, Predicate<IpAddress> fits) {
     Search search = new Search(range, ports);
     int additions = additionsBehind.getOrDefault(range.family(), 0);
     Progress before = progress.get(search);

@@ -101,7 +101,8 @@ final class SharingGrace {
     SharingKey key = SharingKey.of(service);
     return addresses.stream()
         .anyMatch(
-            address -> table.conflict(address, service.key(), key, service.ports()).isPresent());
+            address ->
+                table.conflict(address, service.key(), key, service.usedPorts()).isPresent());
   }
 
   /**

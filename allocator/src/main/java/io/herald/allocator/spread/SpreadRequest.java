@@ -99,7 +99,10 @@ record SpreadRequest(
   }
 
   Ports ports() {
-    return Ports.of(services.stream().flatMap(service -> service.ports().stream()).toList());
+    Ports known = Ports.of(services.stream().flatMap(service -> service.ports().stream()).toList());
+    return services.stream().anyMatch(service -> service.omissions().ports())
+        ? new Ports(known.listed(), false)
+        : known;
   }
 
   /** Returns whether any Service of the address has {@code externalTrafficPolicy: Local}. */

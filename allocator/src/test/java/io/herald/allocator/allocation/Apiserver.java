@@ -177,7 +177,8 @@ final class Apiserver {
         0,
         false,
         Exposure.NONE,
-        Map.of());
+        Map.of(),
+        service.omissions());
   }
 
   /** Runs one pass, applies its writes, and returns their number. */

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.snapshot.ServicePort;
-import java.util.Set;
+import io.herald.model.snapshot.UsedPorts;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SharedAddressesTest {
 
   private static final IpRange RANGE = IpRange.parse("10.0.0.1-10.0.0.9");
-  private static final Set<ServicePort> PORTS = Set.of(new ServicePort("TCP", 80));
+  private static final UsedPorts PORTS = new UsedPorts(List.of(new ServicePort("TCP", 80)), true);
 
   @Test
   void search_afterALowerAddressIsAdded_findsIt() {
@@ -32,7 +33,7 @@ class SharedAddressesTest {
     shared.add(RANGE.last());
     assertThat(shared.first(RANGE, RANGE.last(), PORTS, address -> true)).contains(RANGE.last());
     assertThat(shared.first(RANGE, RANGE.first(), PORTS, address -> true)).isEmpty();
-    assertThat(shared.first(RANGE, RANGE.last(), Set.of(), address -> true))
+    assertThat(shared.first(RANGE, RANGE.last(), new UsedPorts(List.of(), true), address -> true))
         .contains(RANGE.first());
   }
 }

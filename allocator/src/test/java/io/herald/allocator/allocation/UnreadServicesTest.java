@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.config.AddressPool;
 import io.herald.model.snapshot.Labels;
-import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServicePort;
 import java.util.List;
@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests Services that contain more data than Herald reads. They keep their addresses. */
 class UnreadServicesTest {
+  private static final Omissions ITS_LABELS = new Omissions(true, false, false);
+  private static final Omissions ITS_PORTS = new Omissions(false, true, false);
 
   private static final Map<String, String> LABELS =
       Labels.bounded(
@@ -35,8 +37,8 @@ class UnreadServicesTest {
     Apiserver api =
         Apiserver.with(chosen)
             .apply(
-                service("old").labels(LABELS).assigned("chosen", "10.0.0.3"),
-                service("new").labels(LABELS));
+                service("old").without(ITS_LABELS).assigned("chosen", "10.0.0.3"),
+                service("new").without(ITS_LABELS));
     api.reconcile();
     assertThat(api.status("old")).containsExactly("10.0.0.3");
     assertThat(api.status("new")).isEmpty();
@@ -66,10 +68,18 @@ class UnreadServicesTest {
         Apiserver.with(pool("p", "10.0.0.1-10.0.0.9"))
             .apply(
                 service("a").sharing("k").ports(80).ingress("10.0.0.1"),
-                service("b").sharing("k").ports(ServicePort.UNREAD).ingress("10.0.0.1"),
-                service("c").sharing("k").ports(ServicePort.UNREAD).ingress("10.0.0.1"),
+                service("b")
+                    .sharing("k")
+                    .ports(new ServicePort[0])
+                    .without(ITS_PORTS)
+                    .ingress("10.0.0.1"),
+                service("c")
+                    .sharing("k")
+                    .ports(new ServicePort[0])
+                    .without(ITS_PORTS)
+                    .ingress("10.0.0.1"),
                 service("d").created(1).sharing("k").ports(443),
-                service("e").created(2).sharing("k").ports(ServicePort.UNREAD),
+                service("e").created(2).sharing("k").ports(new ServicePort[0]).without(ITS_PORTS),
                 service("f").sharing("k").ports(444).loadBalancerIp("10.0.0.1"));
     api.reconcile();
     assertThat(Stream.of("a", "b", "c").map(api::status)).allMatch(List.of("10.0.0.1")::equals);
@@ -88,7 +98,7 @@ class UnreadServicesTest {
                     .annotation(ServiceAnnotation.ADDRESSES.key(), "2")
                     .assigned("p", "10.0.0.1"),
                 service("flood/new").created(1),
-                service("flood/reduced").annotation(Service.REDUCED, ""),
+                service("flood/reduced").without(Omissions.OVER_BUDGET),
                 service("other/new"));
     api.overBudget = Map.of("flood", "services");
 

@@ -27,20 +27,25 @@ final class LabelChecks {
   static List<ConfigurationProblem> of(ClusterSnapshot snapshot) {
     List<ConfigurationProblem> problems = new ArrayList<>();
     new TreeMap<>(snapshot.nodes())
-        .forEach((name, node) -> warning("Node", "", name, node.labels()).ifPresent(problems::add));
+        .forEach(
+            (name, node) ->
+                warning("Node", "", name, Labels.areUnread(node.labels()))
+                    .ifPresent(problems::add));
     new TreeMap<>(snapshot.namespaceLabels())
-        .forEach((name, labels) -> warning("Namespace", "", name, labels).ifPresent(problems::add));
+        .forEach(
+            (name, labels) ->
+                warning("Namespace", "", name, Labels.areUnread(labels)).ifPresent(problems::add));
     new TreeMap<>(snapshot.services())
         .forEach(
             (key, service) ->
-                warning("Service", key.namespace(), key.name(), service.labels())
+                warning("Service", key.namespace(), key.name(), service.omissions().labels())
                     .ifPresent(problems::add));
     return problems;
   }
 
   private static Optional<ConfigurationProblem> warning(
-      String kind, String namespace, String name, Map<String, String> labels) {
-    if (!Labels.areUnread(labels)) {
+      String kind, String namespace, String name, boolean tooMany) {
+    if (!tooMany) {
       return Optional.empty();
     }
     return Optional.of(
@@ -58,7 +63,7 @@ final class LabelChecks {
    */
   static Optional<ConfigurationProblem> unassigned(
       ObjectRef object, Service service, ClusterSnapshot snapshot) {
-    boolean own = Labels.areUnread(service.labels());
+    boolean own = service.omissions().labels();
     boolean ofNamespace =
         Labels.areUnread(snapshot.namespaceLabels().getOrDefault(object.namespace(), Map.of()));
     if (!own && !ofNamespace) {

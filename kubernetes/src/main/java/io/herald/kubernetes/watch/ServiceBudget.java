@@ -1,11 +1,10 @@
 package io.herald.kubernetes.watch;
 
 import io.herald.model.snapshot.Exposure;
-import io.herald.model.snapshot.Labels;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.model.snapshot.ServicePort;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +77,7 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
     int perFamily =
         count.matches("[0-9]{1,3}") ? Math.min(Integer.parseInt(count), MAX_ADDRESSES) : 1;
     int requested =
-        service.loadBalancer() && !service.isReduced()
+        service.loadBalancer() && !service.omissions().overBudget()
             ? Math.max(1, perFamily) * service.clusterIps().size()
             : 0;
     return Math.max(requested, service.ingress().size()) + service.externalIps().size();
@@ -103,14 +102,14 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
     }
     Map<String, String> annotations = new HashMap<>(service.annotations());
     annotations.entrySet().removeIf(entry -> !isKept(entry.getKey(), entry.getValue()));
-    annotations.put(Service.REDUCED, "");
+
     return Optional.of(
         new Service(
             service.key(),
             service.uid(),
             service.resourceVersion(),
             service.created(),
-            Labels.UNREAD,
+            Map.of(),
             annotations,
             true,
             service.loadBalancerClass(),
@@ -120,7 +119,7 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
             service.ipFamilyPolicy(),
             service.ipFamilies(),
             service.clusterIps(),
-            service.ports().isEmpty() ? List.of() : List.of(ServicePort.UNREAD),
+            List.of(),
             service.selector(),
             service.ingress(),
             service.foreignIngress(),
@@ -130,7 +129,8 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
             service.probePort(),
             service.clientAffinity(),
             new Exposure(Map.of(), service.exposure().restricted(), List.of()),
-            Map.of()));
+            Map.of(),
+            Omissions.OVER_BUDGET));
   }
 
   private static boolean isKept(String annotation, String value) {

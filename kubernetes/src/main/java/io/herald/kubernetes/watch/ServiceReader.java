@@ -14,6 +14,7 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Labels;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
@@ -114,12 +115,16 @@ final class ServiceReader {
         annotations.keySet().stream().anyMatch(ServiceAnnotation.ALLOW_SHARED_IP.keys()::contains);
     boolean local = "Local".equals(Json.text(spec, "externalTrafficPolicy"));
     ServiceKey key = ObjectReader.key(object);
+    Map<String, String> labels = relevant ? ObjectReader.labels(object) : Map.of();
+    List<ServicePort> ports =
+        shares || annotations.containsKey(ServiceAnnotation.SPREAD.key()) ? ports(spec) : List.of();
+    var omissions = new Omissions(!Labels.fit(labels), ports.size() > ServicePort.MAX_PORTS, false);
     return new Service(
         key,
         Json.text(metadata, "uid"),
         Json.text(metadata, "resourceVersion"),
         time(Json.text(metadata, "creationTimestamp")),
-        relevant ? Labels.bounded(ObjectReader.labels(object)) : Map.of(),
+        omissions.labels() ? Map.of() : labels,
         annotations,
         loadBalancer,
         nonEmpty(Json.text(spec, "loadBalancerClass")),
@@ -129,9 +134,7 @@ final class ServiceReader {
         policy(Json.text(spec, "ipFamilyPolicy")),
         families(spec),
         addresses(clusterIps(spec)),
-        shares || annotations.containsKey(ServiceAnnotation.SPREAD.key())
-            ? ServicePort.bounded(ports(spec))
-            : List.of(),
+        omissions.ports() ? List.of() : ports,
         shares && local ? Truncation.shorten(Json.map(spec, "selector")) : Map.of(),
         addresses,
         addresses.size() != entries.size()
@@ -142,7 +145,8 @@ final class ServiceReader {
         relevant || key.equals(ServiceKey.API_SERVER) ? probePort(metadata, spec) : 0,
         hasAffinity(spec),
         loadBalancer ? exposure(metadata, spec) : Exposure.NONE,
-        loadBalancer ? ServiceAnnotations.ineffective(object) : ServiceAnnotations.ignored(object));
+        loadBalancer ? ServiceAnnotations.ineffective(object) : ServiceAnnotations.ignored(object),
+        omissions);
   }
 
   private static Exposure exposure(JsonObject metadata, JsonObject spec) {

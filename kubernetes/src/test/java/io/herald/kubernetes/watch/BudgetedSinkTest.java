@@ -9,6 +9,7 @@ import io.herald.model.json.Json;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the budgets with real Services and EndpointSlices, and a heap of one megabyte. */
@@ -94,8 +96,8 @@ class BudgetedSinkTest {
     assertThat(overBudget).containsExactly("flood");
     assertThat(kept("flood"))
         .hasSize(20)
-        .noneMatch(each -> each.ingress().isEmpty() || each.isReduced());
-    assertThat(kept("other")).hasSize(20).noneMatch(Service::isReduced);
+        .noneMatch(each -> each.ingress().isEmpty() || each.omissions().overBudget());
+    assertThat(kept("other")).hasSize(20).noneMatch(each -> each.omissions().overBudget());
   }
 
   /** The allocator may be writing the status of any Service that it has seen. */
@@ -125,7 +127,7 @@ class BudgetedSinkTest {
     assertThat(overBudget).containsExactly("flood");
     assertThat(kept("flood").stream().mapToLong(budget::bytes).sum())
         .isLessThanOrEqualTo(budget.bytesPerNamespace());
-    assertThat(kept("flood")).hasSize(60).anyMatch(Service::isReduced);
+    assertThat(kept("flood")).hasSize(60).anyMatch(each -> each.omissions().overBudget());
     assertThat(kept("flood"))
         .allSatisfy(
             service -> {
@@ -186,5 +188,39 @@ class BudgetedSinkTest {
     var contents = store.take();
     assertThat(contents.endpoints()).containsOnlyKeys(new ServiceKey("flood", "a0"));
     assertThat(contents.overBudget()).isEqualTo(Map.of("flood", "endpointslices"));
+  }
+
+  @ParameterizedTest(name = "every second, {0}")
+  @CsvSource({
+    "another namespace changes, 6",
+    "the namespace grows, 6",
+    "the namespace deletes a Service, 14"
+  })
+  void namespaceThatStaysOverBudget_causesFewListsInAnHour(String change, int expected) {
+    var all = pending("flood", 300);
+    var other = service("other", "web", 0, "");
+    services.replaceAll(all);
+    int lists = 0;
+    for (int second = 0; second < 3600; second++) {
+      now += Duration.ofSeconds(1).toNanos();
+      services.put(change.contains("another") ? other : all.get(0));
+      services.remove(change.contains("deletes") ? all.get(0) : other);
+      if (services.needsList()) {
+        lists++;
+        services.replaceAll(all);
+      }
+    }
+
+    assertThat(lists).isEqualTo(expected);
+  }
+
+  @Test
+  void serviceThatGetsSmaller_causesAList() {
+    services.replaceAll(assigned("flood", 60, 99));
+    now += BudgetedSink.MIN_LIST_INTERVAL.toNanos();
+
+    assigned("flood", 60, 0).forEach(services::put);
+
+    assertThat(services.needsList()).isTrue();
   }
 }

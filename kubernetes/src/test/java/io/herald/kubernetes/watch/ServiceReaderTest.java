@@ -9,6 +9,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Labels;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServicePort;
 import java.util.List;
@@ -193,8 +194,9 @@ class ServiceReaderTest {
       service.getAsJsonObject("spec").getAsJsonArray("ports").add(parse("{'port':" + i + "}"));
     }
     Service read = ServiceReader.read(service);
-    assertThat(Labels.areUnread(read.labels())).isTrue();
-    assertThat(read.ports()).containsExactly(ServicePort.UNREAD);
+    assertThat(read.omissions()).isEqualTo(new Omissions(true, true, false));
+    assertThat(read.labels()).isEmpty();
+    assertThat(read.ports()).isEmpty();
   }
 
   /** Selectors are only compared, so long selectors that differ must stay different. */

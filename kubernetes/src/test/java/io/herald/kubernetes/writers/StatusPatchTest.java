@@ -7,6 +7,7 @@ import io.herald.model.api.StatusUpdate;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.IpFamilyPolicy;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
@@ -50,7 +51,8 @@ class StatusPatchTest {
         0,
         false,
         Exposure.NONE,
-        Map.of());
+        Map.of(),
+        Omissions.NONE);
   }
 
   private static StatusUpdate update(
@@ -157,7 +159,8 @@ class StatusPatchTest {
         0,
         false,
         Exposure.NONE,
-        Map.of());
+        Map.of(),
+        Omissions.NONE);
   }
 
   @Test

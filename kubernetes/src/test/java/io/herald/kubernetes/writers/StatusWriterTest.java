@@ -16,6 +16,7 @@ import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import java.nio.file.Path;
@@ -249,7 +250,8 @@ class StatusWriterTest {
             0,
             false,
             Exposure.NONE,
-            Map.of());
+            Map.of(),
+            Omissions.NONE);
     return new StatusUpdate(service, List.of(IpAddress.parse("10.0.0.1")), Optional.of("p"));
   }
 

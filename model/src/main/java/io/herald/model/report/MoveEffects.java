@@ -124,6 +124,7 @@ public final class MoveEffects {
   }
 
   private static boolean hasUnknownPorts(Service service) {
-    return service.isReduced() || service.exposure().ports().size() >= Exposure.MAX_PORTS;
+    return service.omissions().overBudget()
+        || service.exposure().ports().size() >= Exposure.MAX_PORTS;
   }
 }

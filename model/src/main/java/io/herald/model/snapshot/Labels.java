@@ -17,12 +17,17 @@ public final class Labels {
   private static final String UNREAD_KEY = "too many";
 
   /**
-   * The placeholder that replaces all labels of an object that has too many. It cannot clash with
-   * real labels, because their keys contain no spaces.
+   * The placeholder that replaces all labels of a Node or Namespace that has too many. It cannot
+   * clash with real labels, because their keys contain no spaces.
    */
   public static final Map<String, String> UNREAD = Map.of(UNREAD_KEY, "");
 
   private Labels() {}
+
+  /** Returns whether the labels are within {@link #MAX_LABELS} and {@link #MAX_CHARACTERS}. */
+  public static boolean fit(Map<String, String> labels) {
+    return !areUnread(bounded(labels));
+  }
 
   /**
    * Returns the labels unchanged if they are within {@link #MAX_LABELS} and {@link

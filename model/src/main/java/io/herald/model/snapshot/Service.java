@@ -16,12 +16,12 @@ import java.util.Optional;
  *
  * @param resourceVersion the version at which the Service was read. A status write fails if the
  *     Service has changed since
- * @param labels the labels, or a placeholder if there are {@linkplain Labels#bounded too many}
+ * @param labels the labels, unless they are among the {@code omissions}
  * @param localTrafficOnly whether {@code spec.externalTrafficPolicy} is {@code Local}
  * @param healthCheckNodePort the port of kube-proxy's health check, or 0 if it is not set
  * @param clusterIps the cluster IPs, without the value {@code None}
- * @param ports the ports, or a placeholder if there are {@linkplain ServicePort#bounded too many}.
- *     The list is empty unless the Service may share or spread its address
+ * @param ports the ports, unless they are among the {@code omissions}. The list is empty unless the
+ *     Service may share or spread its address
  * @param selector the pod selector. It is kept only where it is needed, to check whether Services
  *     with the policy {@code Local} may share an address
  * @param ingress the addresses in {@code status.loadBalancer.ingress}
@@ -62,16 +62,11 @@ public record Service(
     int probePort,
     boolean clientAffinity,
     Exposure exposure,
-    Map<String, IneffectiveField> ineffective) {
+    Map<String, IneffectiveField> ineffective,
+    Omissions omissions) {
 
   /** The maximum number of a Service's {@code spec.externalIPs} that are announced. */
   public static final int MAX_EXTERNAL_IPS = 16;
-
-  /**
-   * The internal annotation that marks a Service of which only a few fields are kept, because its
-   * namespace exceeds its memory limit. No real annotation has a space in its name.
-   */
-  public static final String REDUCED = "over budget";
 
   public Service {
     labels = Map.copyOf(labels);
@@ -104,13 +99,9 @@ public record Service(
         .map(ServiceCondition::message);
   }
 
-  /**
-   * Returns whether Herald kept only the fields that this Service needs to retain its addresses,
-   * because the objects of its namespace exceed their memory limit. What the Service requests, such
-   * as a pool or an address, is then unknown.
-   */
-  public boolean isReduced() {
-    return annotations.containsKey(REDUCED);
+  /** Returns the ports together with whether they are complete. */
+  public UsedPorts usedPorts() {
+    return new UsedPorts(ports, !omissions.ports());
   }
 
   public Service withClusterIps(List<IpAddress> others) {
@@ -147,7 +138,8 @@ public record Service(
         probePort,
         clientAffinity,
         exposure,
-        ineffective);
+        ineffective,
+        omissions);
   }
 
   /**
@@ -157,9 +149,7 @@ public record Service(
    */
   public boolean isSelectedBy(List<LabelSelector> selectors) {
     return selectors.isEmpty()
-        || (Labels.areUnread(labels)
-            ? !ingress.isEmpty()
-            : LabelSelector.anyMatches(selectors, labels));
+        || (omissions.labels() ? !ingress.isEmpty() : LabelSelector.anyMatches(selectors, labels));
   }
 
   public ObjectRef ref() {

@@ -1,7 +1,5 @@
 package io.herald.model.snapshot;
 
-import java.util.List;
-
 /**
  * A port of a Service. Two Services that share an address cannot have the same port.
  *
@@ -9,21 +7,8 @@ import java.util.List;
  */
 public record ServicePort(String protocol, int port) {
 
+  /** The most ports of one Service that Herald keeps. It keeps none of a Service that has more. */
   public static final int MAX_PORTS = 1000;
-
-  /**
-   * The placeholder that replaces the whole list of ports if a Service has more than {@link
-   * #MAX_PORTS}.
-   */
-  public static final ServicePort UNREAD = new ServicePort("", 0);
-
-  /**
-   * Returns the ports unchanged, or only the placeholder {@link #UNREAD} if there are more than
-   * {@link #MAX_PORTS}. This limits the memory that one Service can take.
-   */
-  public static List<ServicePort> bounded(List<ServicePort> ports) {
-    return ports.size() <= MAX_PORTS ? ports : List.of(UNREAD);
-  }
 
   @Override
   public String toString() {

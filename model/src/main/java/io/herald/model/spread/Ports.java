@@ -42,9 +42,7 @@ public record Ports(List<ServicePort> listed, boolean complete) {
    * is marked as incomplete.
    */
   public static Ports of(List<ServicePort> ports) {
-    Ports all =
-        new Ports(
-            ports.stream().filter(Ports::isTcpOrUdp).toList(), !ports.contains(ServicePort.UNREAD));
+    Ports all = new Ports(ports.stream().filter(Ports::isTcpOrUdp).toList(), true);
     return all.listed.size() <= MAX_LISTED ? all : new Ports(all.lowest(), false);
   }
 

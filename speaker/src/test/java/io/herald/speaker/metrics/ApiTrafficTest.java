@@ -19,6 +19,7 @@ import io.herald.model.meta.ObjectRef;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.IpFamilyPolicy;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -188,7 +189,8 @@ class ApiTrafficTest {
             0,
             false,
             Exposure.NONE,
-            Map.of());
+            Map.of(),
+            Omissions.NONE);
     return new StatusUpdate(service, List.of(), Optional.empty());
   }
 

@@ -22,6 +22,7 @@ import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
@@ -111,6 +112,7 @@ final class PlacedServices {
         0,
         false,
         Exposure.NONE,
-        Map.of());
+        Map.of(),
+        Omissions.NONE);
   }
 }
