@@ -61,7 +61,10 @@ public final class OwnClaims {
    * confirmed it yet.
    */
   public List<Claim> provisional() {
-    return claims().stream().filter(Claim::provisional).toList();
+    return announced.values().stream()
+        .filter(own -> own.claim().provisional())
+        .map(this::markedClaim)
+        .toList();
   }
 
   /**

@@ -36,6 +36,10 @@ public final class SituationTracker {
   private final ProbeResultCache probeResults = new ProbeResultCache();
   private final UnreachableCompetitors unreachableCompetitors = new UnreachableCompetitors();
   private Plan plan = Plan.EMPTY;
+
+  /** The assignments of the plan whose owners are being drained. They are read twice a second. */
+  private List<Assignment> retiring = List.of();
+
   private OwnLinks links = OwnLinks.UNKNOWN;
 
   /**
@@ -68,6 +72,7 @@ public final class SituationTracker {
         .forEach(assignment -> epochs.requireProbe(assignment.address(), assignment.epoch()));
     Plan before = plan;
     plan = next.sharing(before);
+    retiring = plan.assignments().values().stream().filter(Assignment::retiring).toList();
     competitors.removeObsolete(plan);
     epochs.retain(plan.assignments().keySet());
     probeResults.retain(plan.assignments().keySet());
@@ -369,8 +374,8 @@ public final class SituationTracker {
    */
   public Map<IpAddress, LinkSelection> newClientAddresses() {
     Map<IpAddress, LinkSelection> newClientAddresses = new HashMap<>();
-    for (Assignment planned : plan.assignments().values()) {
-      if (planned.retiring() && Retirement.answersNewClients(situation(planned.address()))) {
+    for (Assignment planned : retiring) {
+      if (Retirement.answersNewClients(situation(planned.address()))) {
         newClientAddresses.put(planned.address(), AnnouncedAddress.linksOf(node, planned));
       }
     }

@@ -360,7 +360,9 @@ public final class PeerTable {
     if (entry.state.isRefused()) {
       nextCheck = Math.min(nextCheck, entry.state.checkAt(self));
     }
-    step.observations().forEach(output::observed);
+    for (Observation observation : step.observations()) {
+      output.observed(observation);
+    }
   }
 
   private void send(Entry entry, long now) {
