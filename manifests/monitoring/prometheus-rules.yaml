@@ -135,6 +135,25 @@ groups:
           summary: Node {{ $labels.failed_node }} fails the {{ $labels.check }} check
           description: The node gets no new addresses until it passes again. Run `kubectl herald doctor` to learn what to check.
           manual: docs/troubleshooting.md#a-node-fails-a-check
+      - alert: HeraldNodeRulesFailed
+        expr: max by (instance) (herald_problems{code="RulesFailed"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The node rules do not work on {{ $labels.instance }}
+          description: The next failover will lose more requests or connections. Run `kubectl herald doctor` to learn the cause.
+          manual: docs/failover.md#kernel-modules
+      - alert: HeraldKubeProxyDown
+        expr: max(herald_problems{code="KubeProxyDown"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: kube-proxy is not healthy on a node
+          description: >-
+            The node keeps its addresses, which stop working when their pods are replaced. Run `kubectl herald status` to find the
+            node.
       - alert: HeraldAllocatorFails
         expr: increase(herald_allocator_failures_total[10m]) >= 3
         labels:

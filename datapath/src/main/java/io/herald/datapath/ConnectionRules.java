@@ -43,6 +43,7 @@ public final class ConnectionRules implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConnectionRules.class);
 
   private final Nft nft;
+  private final StaleConnections staleConnections = new StaleConnections();
   private final Loop loop = new Loop("herald-datapath", this::round);
   private final AtomicReference<Inputs> inputs = new AtomicReference<>(Inputs.NONE);
   private volatile NodeRulesStatus status = NodeRulesStatus.STARTING;
@@ -197,7 +198,7 @@ public final class ConnectionRules implements AutoCloseable {
       listener.run();
     }
     if (!unfinished && inputs.get().equals(current)) {
-      activeRuleset.ifPresent(StaleConnections::delete);
+      activeRuleset.ifPresent(staleConnections::delete);
       progress.markIdle();
       LockSupport.parkNanos(this, reconciler.nanosUntilNextRound());
     }

@@ -81,6 +81,11 @@ public final class Kernel {
     }
   }
 
+  /** Returns whether the kernel supports IPv6. */
+  public static boolean hasIpv6() {
+    return Files.exists(Path.of("/proc/net/if_inet6"));
+  }
+
   private static List<String> names(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
@@ -132,7 +137,7 @@ public final class Kernel {
    * Returns the error message of {@code nft} for an operator, preceded by the likely cause if one
    * is known, such as a missing capability or kernel module.
    */
-  static String explain(IOException failure, Nft nft) throws InterruptedException {
+  public static String explain(IOException failure, Nft nft) throws InterruptedException {
     // Match the text of the error, because nft exits with the same status for all of these causes.
     String error = String.valueOf(failure.getMessage());
     if (error.contains("Operation not permitted")) {
@@ -144,7 +149,7 @@ public final class Kernel {
           + ")";
     }
     return error.contains("Could not process rule")
-        ? "the kernel may lack one of the modules nft_fwd_netdev, nft_dup_ipv4, nft_dup_ipv6, nft_fib_ipv4, nft_fib_ipv6 and nft_hash ("
+        ? "a kernel module is probably missing, or SELinux keeps the speaker from loading it ("
             + error
             + ")"
         : error;

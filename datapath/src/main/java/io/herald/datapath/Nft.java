@@ -128,7 +128,7 @@ public final class Nft {
   }
 
   /** Has the kernel check a script without applying it. */
-  void check(String script) throws IOException, InterruptedException {
+  public void check(String script) throws IOException, InterruptedException {
     load(script, "--check", "--file", "-");
   }
 

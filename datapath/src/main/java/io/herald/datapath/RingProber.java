@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +51,12 @@ final class RingProber {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /**
+   * Replaces {@link #INTERVAL} while every peer is up and returns its probes, because each round
+   * costs an idle speaker CPU time.
+   */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
+
+  /**
    * The most time that one unanswered probe adds to a peer's period of silence. Without this limit,
    * a long pause of this speaker followed by a single lost probe would make the peer time out.
    */
@@ -69,6 +74,7 @@ final class RingProber {
   private final Map<LocalView.LinkFamily, RingVerifier> verifiers = new HashMap<>();
   private Set<IpAddress> addresses = Set.of();
   private Map<LocalView.LinkFamily, Ring> rings = Map.of();
+  private Duration interval = INTERVAL;
   private long sentAt;
   private boolean needsUpdate;
 
@@ -146,7 +152,7 @@ final class RingProber {
    * family. The list is sorted by interface and family.
    */
   List<RingReport> reports() {
-    return reports(verifier -> true, RingVerifier::verifiedNodes);
+    return reports(RingVerifier::verifiedNodes);
   }
 
   /**
@@ -155,27 +161,23 @@ final class RingProber {
    * {@link #reports()}, to limit the number of those reports.
    */
   List<RingReport> replicatedReports() {
-    return reports(verifier -> true, RingVerifier::reportedNodes);
+    return reports(RingVerifier::reportedNodes);
   }
 
   /**
-   * Returns the interfaces and IP families on which no node returns this node's probes, although at
-   * least one has a running speaker that loads Herald's nftables rules. The usual cause is a packet
-   * filter.
+   * Returns the {@link RingVerifier#blockedNodes} of each interface and IP family that has some.
    */
   List<RingReport> blocked() {
-    return reports(RingVerifier::isBlocked, RingVerifier::verifiedNodes);
+    return reports(RingVerifier::blockedNodes).stream()
+        .filter(ring -> !ring.nodes().isEmpty())
+        .toList();
   }
 
-  private List<RingReport> reports(
-      Predicate<RingVerifier> wanted, Function<RingVerifier, List<String>> nodes) {
+  private List<RingReport> reports(Function<RingVerifier, List<String>> nodes) {
     List<RingReport> reports = new ArrayList<>();
     verifiers.forEach(
-        (path, verifier) -> {
-          if (wanted.test(verifier)) {
-            reports.add(new RingReport(path.link(), path.family(), nodes.apply(verifier)));
-          }
-        });
+        (path, verifier) ->
+            reports.add(new RingReport(path.link(), path.family(), nodes.apply(verifier))));
     reports.sort(Comparator.comparing(RingReport::link).thenComparing(RingReport::family));
     return reports;
   }
@@ -204,7 +206,7 @@ final class RingProber {
 
   /** Returns the nanoseconds until the next probes are due. */
   long dueIn() {
-    return sentAt + INTERVAL.toNanos() - clock.getAsLong();
+    return sentAt + interval.toNanos() - clock.getAsLong();
   }
 
   /**
@@ -212,6 +214,7 @@ final class RingProber {
    * whether the result has changed the nodes with which this node exchanges packets.
    */
   boolean probe(Ruleset ruleset, NodeView nodes, List<Link> links) throws IOException {
+    updateInterval(nodes);
     if (dueIn() > 0) {
       return false;
     }
@@ -240,8 +243,16 @@ final class RingProber {
     }
     sentAt = clock.getAsLong();
     sender.accept(probes);
+    updateInterval(nodes);
     needsUpdate |= changed;
     return changed;
+  }
+
+  private void updateInterval(NodeView nodes) {
+    interval =
+        verifiers.values().stream().allMatch(verifier -> verifier.isSteady(nodes))
+            ? IDLE_INTERVAL
+            : INTERVAL;
   }
 
   private Set<MacAddress> returned(Ruleset ruleset, Device device, IpFamily family)

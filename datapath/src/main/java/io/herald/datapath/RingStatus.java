@@ -10,8 +10,8 @@ import java.util.List;
  *
  * @param problem why this node cannot load Herald's nftables rules, or an empty string if it can
  * @param rings the nodes to which packets can be passed, for each interface and IP family
- * @param blocked the interfaces and IP families on which no node returns probes, although other
- *     nodes there have those rules
+ * @param blocked the nodes that return no probes although they have those rules, for each interface
+ *     and IP family
  */
 public record RingStatus(String problem, List<RingReport> rings, List<RingReport> blocked) {
 

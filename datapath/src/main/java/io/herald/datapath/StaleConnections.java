@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 final class StaleConnections {
   private static final Logger log = LoggerFactory.getLogger(StaleConnections.class);
 
-  private StaleConnections() {}
+  private boolean failing;
 
-  static void delete(Ruleset ruleset) {
+  void delete(Ruleset ruleset) {
     try {
       for (IpFamily family : ruleset.schema().families()) {
         Conntrack.deleteIfClosed(
@@ -34,8 +34,14 @@ final class StaleConnections {
                     key -> NfTables.connection(key, family))
                 .keySet());
       }
+      failing = false;
     } catch (IOException e) {
-      log.debug("cannot delete the conntrack entries of closed connections", e);
+      if (!failing) {
+        log.atWarn()
+            .addKeyValue("reason", e.getMessage())
+            .log("cannot delete the conntrack entries of closed connections");
+      }
+      failing = true;
     }
   }
 }

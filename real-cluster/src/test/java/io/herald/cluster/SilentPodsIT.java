@@ -65,19 +65,22 @@ class SilentPodsIT extends TrafficFixture {
 
   @Test
   @Order(1)
-  void announcingNodesTunnelIsDown_onlyItsOwnPodServes_andNothingMoves() {
+  void announcingNodesTunnelFailsSoonAfterAnother_onlyItsOwnPodServes_andNothingMoves() {
     installAsTheReadmeSays();
     settle();
-    // Another node announces, because the previous test may have left a in its hold-down.
-    workload.announceFrom(b, targets);
+    breakTunnel(c, CLUSTER, () -> {});
+    pause(15_000);
     breakTunnel(
-        b,
+        a,
         CLUSTER,
         () ->
             await()
                 .untilAsserted(
-                    () -> assertThat(command("doctor")).contains("the pod network of " + b)));
-    assertThat(announcers()).containsExactly(b);
+                    () ->
+                        assertThat(command("doctor"))
+                            .contains("the pod network of " + a)
+                            .doesNotContain("NetworkPolicy probably")));
+    assertThat(announcers()).containsExactly(a);
   }
 
   @ParameterizedTest

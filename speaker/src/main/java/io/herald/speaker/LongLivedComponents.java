@@ -13,6 +13,7 @@ import io.herald.datapath.ConnectionRules;
 import io.herald.datapath.Nft;
 import io.herald.datapath.features.AddressRules;
 import io.herald.datapath.features.NodeRules;
+import io.herald.datapath.features.RuleSelfTest;
 import io.herald.datapath.features.SilentPodDetector;
 import io.herald.health.deadnodes.WithdrawnPods;
 import io.herald.health.heartbeat.ClusterIdentity;
@@ -204,7 +205,9 @@ public final class LongLivedComponents implements AutoCloseable {
         closeOnExit(
             ConnectionRules.start(
                 node, Nft.INSTALLED, () -> new PathProbeSender(packets), silentNodeTimeout));
-    nodeRules = new NodeRules(connectionRules, addressRules, silentPods);
+    var selfTest = closeOnExit(new RuleSelfTest(options, Nft.INSTALLED));
+    selfTest.start();
+    nodeRules = new NodeRules(connectionRules, addressRules, silentPods, selfTest);
   }
 
   /**

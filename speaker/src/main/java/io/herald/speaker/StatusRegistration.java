@@ -14,6 +14,8 @@ import io.herald.health.peers.PeerViews;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
+import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.state.StateSection;
 import io.herald.speaker.events.NodeEvents;
@@ -145,7 +147,15 @@ final class StatusRegistration {
     Supplier<String> spreadProblem =
         () -> settings.spread().enabled() ? rules.status().problem() : "";
     speakerState.forwardedAddresses(() -> forwardedAddresses(rules.connectionRules()));
-    SpreadMetrics.register(registrar, shares, () -> rules.status().problem());
+    SpreadMetrics.register(
+        registrar,
+        shares,
+        () ->
+            StateSections.ruleProblems(node, rules, spreadProblem.get()).stream()
+                .filter(problem -> problem.is(ProblemCode.RULES_FAILED))
+                .map(Problem::message)
+                .findFirst()
+                .orElse(""));
     SpreadMetrics.registerAddressRules(registrar, rules.addressRules()::status);
     SpreadMetrics.registerSilentPods(registrar, rules.silentPods()::report);
     StateSections.registerSpread(state, shares, spreadProblem);

@@ -63,6 +63,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class AddressRules implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AddressRules.class);
+  // These phrases complete the message "this node cannot".
+  static final String SKIPPING = "skip dead pods";
+  static final String HOLDING = "wait for the pods of silent nodes";
+
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   /**
@@ -104,7 +108,7 @@ public final class AddressRules implements AutoCloseable {
    */
   private record PingScript(List<NodeRulesAddress> table, List<Link> links, String text) {}
 
-  private interface Step {
+  interface Step {
     void run() throws IOException, InterruptedException;
   }
 
@@ -276,9 +280,12 @@ public final class AddressRules implements AutoCloseable {
   private Status withoutKubeProxy() {
     Map<String, String> unsupported = new HashMap<>();
     Map.of(
-            "skip dead pods", options.skipDeadPods(),
-            "answer ping", options.answerPing(),
-            "use virtual MAC addresses", options.virtualMacs())
+            SKIPPING,
+            options.skipDeadPods(),
+            "answer ping",
+            options.answerPing(),
+            "use virtual MAC addresses",
+            options.virtualMacs())
         .forEach(
             (purpose, wanted) -> {
               if (wanted) {
@@ -377,7 +384,7 @@ public final class AddressRules implements AutoCloseable {
     }
     boolean loaded =
         attempt(
-            "skip dead pods",
+            SKIPPING,
             () -> {
               boolean replaced = detourTable.sync(DetourRules.script(needed), now);
               silentPods.confirmDetours(silent);
@@ -473,9 +480,7 @@ public final class AddressRules implements AutoCloseable {
             silent,
             podProbes.collect(now),
             now);
-    attempt(
-        "wait for the pods of silent nodes",
-        () -> holdTable.sync(HoldRules.script(held.ports()), now));
+    attempt(HOLDING, () -> holdTable.sync(HoldRules.script(held.ports()), now));
     podProbes.start(held.probes(), now);
   }
 

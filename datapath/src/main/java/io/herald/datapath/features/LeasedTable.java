@@ -65,6 +65,14 @@ final class LeasedTable {
   }
 
   /**
+   * Has the kernel check a table with this content, without loading it. The check uses another
+   * table name, so that the loaded rules cannot conflict with it.
+   */
+  void check(String content) throws IOException, InterruptedException {
+    nft.check((declarations + content).replace(name, name + "-test"));
+  }
+
+  /**
    * Renews the timeout that keeps the table's rules working, if that is due. Returns false if the
    * table must be loaded again, because it was deleted or the timeout has already expired.
    */

@@ -33,7 +33,10 @@ import java.util.Map;
  * Thread-safe.
  */
 public record NodeRules(
-    ConnectionRules connectionRules, AddressRules addressRules, SilentPodDetector silentPods) {
+    ConnectionRules connectionRules,
+    AddressRules addressRules,
+    SilentPodDetector silentPods,
+    RuleSelfTest selfTest) {
   /** Replaces the status reports of all speakers, which are keyed by node name. */
   public void updateReports(Map<String, SpeakerReport> reports) {
     connectionRules.updateReports(reports);

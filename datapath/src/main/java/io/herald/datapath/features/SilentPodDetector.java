@@ -105,6 +105,7 @@ public final class SilentPodDetector implements AutoCloseable {
   private volatile List<SilentPod> report = List.of();
   private volatile List<ClientAnswer> answers = List.of();
   private volatile String problem = "";
+  private volatile boolean full;
   private volatile Runnable onChange = () -> {};
 
   // Only the thread of the loop uses the fields below, until that thread has ended.
@@ -180,6 +181,13 @@ public final class SilentPodDetector implements AutoCloseable {
    */
   public List<ClientAnswer> answers() {
     return answers;
+  }
+
+  /**
+   * Returns whether the detector has reached its limit of Service ports, and ignores further ones.
+   */
+  public boolean isFull() {
+    return full;
   }
 
   /** Returns why the detector does not work, or an empty string. */
@@ -347,6 +355,7 @@ public final class SilentPodDetector implements AutoCloseable {
 
   private void publish(long now) {
     Set<Destination> next = pods.evaluate(now);
+    full = pods.isFull();
     if (!next.equals(skipped)) {
       skipped = next;
       log.atInfo()

@@ -5,8 +5,11 @@ import static io.herald.datapath.rules.Template.elements;
 import static io.herald.datapath.rules.Template.key;
 
 import io.herald.datapath.rules.Detours.Detour;
+import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -99,6 +102,21 @@ public final class DetourRules {
                     Template.of(TABLE, family)
                         .expand(SETS + chains(ofFamily) + contents(ofFamily))));
     return script.toString();
+  }
+
+  /**
+   * Returns a script with every kind of rule that {@link #script} can generate for these addresses.
+   */
+  public static String sample(List<IpAddress> addresses) {
+    List<Detour> detours = new ArrayList<>();
+    for (IpAddress address : addresses) {
+      var pods =
+          List.of(
+              new NodeRulesAddress.Pod(address, 1, ""), new NodeRulesAddress.Pod(address, 2, ""));
+      detours.add(new Detour(address, new ServicePort(Ports.TCP, 1), false, false, pods, pods));
+      detours.add(new Detour(address, new ServicePort(Ports.UDP, 1), true, true, pods, pods));
+    }
+    return script(detours);
   }
 
   private static String chains(List<Detour> detours) {

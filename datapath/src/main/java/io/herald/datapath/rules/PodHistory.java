@@ -33,7 +33,7 @@ final class PodHistory {
 
   private int count;
   private int missedProbesInARow;
-  private boolean acceptsProbes;
+  private SilentPods.Reply lastAnswer = SilentPods.Reply.NONE;
   private boolean suspected;
   private boolean silent;
   private OptionalLong clientMissedAt = OptionalLong.empty();
@@ -70,7 +70,7 @@ final class PodHistory {
     boolean answered = reply != SilentPods.Reply.NONE;
     add(answered);
     if (answered) {
-      acceptsProbes = reply == SilentPods.Reply.ACCEPTED;
+      lastAnswer = reply;
       // The trailing zeros count the latest SYNs that were answered in a row.
       if (!silent || Integer.numberOfTrailingZeros(misses) >= ANSWERS_TO_RETURN) {
         clear();
@@ -115,7 +115,19 @@ final class PodHistory {
    * SYN in eight.
    */
   boolean isSteady() {
-    return acceptsProbes && !silent && count >= 2 && 8 * missCount() <= count;
+    return lastAnswer == SilentPods.Reply.ACCEPTED
+        && !silent
+        && count >= 2
+        && 8 * missCount() <= count;
+  }
+
+  boolean refusesProbes() {
+    return lastAnswer == SilentPods.Reply.REFUSED;
+  }
+
+  /** Returns whether the pod has missed a recent SYN, or refuses connections. */
+  boolean hasFailed() {
+    return misses != 0 || refusesProbes();
   }
 
   int missCount() {

@@ -215,6 +215,19 @@ public final class RingVerifier {
     }
   }
 
+  /**
+   * Returns whether every peer is up, gets a probe in each round, and has returned the last one.
+   */
+  public boolean isSteady(NodeView nodes) {
+    return peers.size() <= MAX_PROBES
+        && peers.values().stream()
+            .allMatch(
+                tracked ->
+                    tracked.verified
+                        && tracked.silent.isZero()
+                        && nodes.status(tracked.peer.node()) == NodeStatus.UP);
+  }
+
   private boolean hasAddressRings() {
     return peers.size() >= Ring.MAX_NODES && segment.addressRings();
   }
@@ -266,13 +279,14 @@ public final class RingVerifier {
   }
 
   /**
-   * Returns whether a packet filter seems to drop this node's probes: no peer returns them,
-   * although at least one peer has had a running speaker that loads Herald's nftables rules for
-   * {@link #LOADING_TIME}.
+   * Returns the peers for which a packet filter seems to drop this node's probes. They have
+   * returned none for {@link #LOADING_TIME}, although their speakers run and load Herald's nftables
+   * rules.
    */
-  public boolean isBlocked() {
-    return verifiedNodes().isEmpty()
-        && !select(tracked -> tracked.blocked.compareTo(LOADING_TIME) >= 0).isEmpty();
+  public List<String> blockedNodes() {
+    return select(tracked -> tracked.blocked.compareTo(LOADING_TIME) >= 0).stream()
+        .map(Ring.Peer::node)
+        .toList();
   }
 
   /**

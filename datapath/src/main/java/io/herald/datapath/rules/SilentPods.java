@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,11 +55,10 @@ public final class SilentPods {
   static final int MAX_PORTS = 512;
 
   /**
-   * After an unresponsive pod has recovered, no further pod of its Service port is excluded from
-   * new connections for this long. Overloaded pods would otherwise be excluded one after another,
-   * as the load moves between them.
+   * How long the results of a Service port are kept once all its pods answer. Older results would
+   * make the next fault look like overload.
    */
-  static final Duration HOLD_DOWN = Duration.ofSeconds(30);
+  private static final Duration RESULT_LIFETIME = Duration.ofSeconds(10);
 
   /**
    * How long an unresponsive pod gets no new connections after it last missed a client's SYN. It
@@ -120,15 +118,20 @@ public final class SilentPods {
      */
     final Map<Pod, Long> confirmed = new LinkedHashMap<>();
 
+    /** The unresponsive pods, each with the time at which its probes confirmed that. */
+    final Map<Pod, Long> silentSince = new LinkedHashMap<>();
+
+    final SkipDelay delay = new SkipDelay();
     Map<IpAddress, Pod> pods = Map.of();
     boolean affinity;
     long suspectedAt;
     long probedAt;
-    OptionalLong releasedAt = OptionalLong.empty();
+    long clientAnsweredAt;
 
     ExaminedPort(Key key, NodeRulesAddress.Port port, long now) {
       this.key = key;
       probedAt = now;
+      clientAnsweredAt = now;
       setPods(port);
     }
 
@@ -137,7 +140,8 @@ public final class SilentPods {
       pods = new LinkedHashMap<>();
       port.pods().forEach(pod -> pods.putIfAbsent(pod.address(), pod));
       histories.keySet().retainAll(pods.keySet());
-      confirmed.keySet().removeIf(pod -> !pod.equals(pods.get(pod.address())));
+      silentSince.keySet().removeIf(pod -> !pod.equals(pods.get(pod.address())));
+      confirmed.keySet().retainAll(silentSince.keySet());
     }
 
     PodHistory history(Pod pod) {
@@ -182,7 +186,7 @@ public final class SilentPods {
    */
   public void suspect(Destination destination, long now) {
     Key key = Key.of(destination);
-    if (ports.containsKey(key) && (examined.size() < MAX_PORTS || examined.containsKey(key))) {
+    if (ports.containsKey(key) && (!isFull() || examined.containsKey(key))) {
       examined.computeIfAbsent(key, unused -> new ExaminedPort(key, ports.get(key), now))
               .suspectedAt =
           now;
@@ -193,6 +197,8 @@ public final class SilentPods {
   public void recordClient(Destination destination, boolean answered, long now) {
     if (!answered) {
       suspect(destination, now);
+    } else if (history(destination).isPresent()) {
+      examined.get(Key.of(destination)).clientAnsweredAt = now;
     }
     history(destination).ifPresent(history -> history.recordClient(answered, now));
   }
@@ -239,8 +245,8 @@ public final class SilentPods {
 
   /**
    * Returns the pods of a Service port to probe now: the possibly unresponsive ones that are due,
-   * and a few others for comparison. For the comparison, pods with the fewest unanswered SYNs are
-   * preferred, and then those on this node.
+   * and a few others for comparison. For the comparison, pods that do not refuse connections are
+   * preferred, then those with the fewest unanswered SYNs, and then those on this node.
    */
   private List<Pod> duePods(ExaminedPort port, long now) {
     List<Pod> suspects =
@@ -257,7 +263,8 @@ public final class SilentPods {
         port.pods.values().stream()
             .filter(pod -> !port.history(pod).isSuspected())
             .sorted(
-                Comparator.comparingInt((Pod pod) -> port.history(pod).missCount())
+                Comparator.comparing((Pod pod) -> port.history(pod).refusesProbes())
+                    .thenComparingInt(pod -> port.history(pod).missCount())
                     .thenComparing(pod -> !pod.node().equals(node)))
             .limit(REFERENCES);
     return Stream.concat(suspects.stream(), references).toList();
@@ -268,7 +275,10 @@ public final class SilentPods {
    * should get no new connections.
    */
   public Set<Destination> evaluate(long now) {
-    examined.values().removeIf(port -> isSettled(port, now));
+    examined.values().forEach(port -> forgetOldResults(port, now));
+    examined
+        .values()
+        .removeIf(port -> port.histories.isEmpty() && port.delay.recentRecoveries(now) == 0);
     Set<Destination> skipped = new HashSet<>();
     for (ExaminedPort port : examined.values()) {
       confirm(port, now);
@@ -280,37 +290,42 @@ public final class SilentPods {
   }
 
   /**
-   * Returns whether the probe results of a Service port's pods can be forgotten, because no
-   * client's SYN has been overdue for {@link #HOLD_DOWN}. If a pod may still be unresponsive, the
-   * wait is twice {@link #CLIENT_EVIDENCE} instead. The results are also kept for {@link
-   * #HOLD_DOWN} after a pod has recovered.
+   * Forgets the results of a Service port's pods if none has needed a probe for {@link
+   * #RESULT_LIFETIME}. If a pod may still be unresponsive, they are kept until no client's SYN has
+   * been overdue for twice {@link #CLIENT_EVIDENCE}.
    */
-  private static boolean isSettled(ExaminedPort port, long now) {
-    boolean hasSuspects =
-        !port.confirmed.isEmpty()
-            || port.histories.values().stream().anyMatch(PodHistory::isSuspected);
-    return !isHeldDown(port, now)
-        && now - port.suspectedAt
-            >= (hasSuspects ? CLIENT_EVIDENCE.multipliedBy(2) : HOLD_DOWN).toNanos();
-  }
-
-  private static boolean isHeldDown(ExaminedPort port, long now) {
-    return port.releasedAt.isPresent() && now - port.releasedAt.getAsLong() < HOLD_DOWN.toNanos();
+  private static void forgetOldResults(ExaminedPort port, long now) {
+    if (port.histories.values().stream().anyMatch(PodHistory::isSuspected)
+        ? now - port.suspectedAt >= CLIENT_EVIDENCE.multipliedBy(2).toNanos()
+        : now - port.probedAt >= RESULT_LIFETIME.toNanos()) {
+      port.histories.clear();
+    }
   }
 
   private static void confirm(ExaminedPort port, long now) {
     Set<Pod> silent =
-        port.histories.values().stream().noneMatch(PodHistory::isSteady)
-            ? Set.of()
-            : port.histories.entrySet().stream()
-                .filter(entry -> entry.getValue().isSilent())
-                .map(entry -> port.pods.get(entry.getKey()))
-                .collect(Collectors.toSet());
-    if (port.confirmed.keySet().retainAll(silent)) {
-      port.releasedAt = OptionalLong.of(now);
-    }
-    if (!isHeldDown(port, now)) {
-      silent.forEach(pod -> port.confirmed.putIfAbsent(pod, now));
+        port.histories.entrySet().stream()
+            .filter(entry -> entry.getValue().isSilent())
+            .map(entry -> port.pods.get(entry.getKey()))
+            .collect(Collectors.toSet());
+    port.silentSince.forEach(
+        (pod, since) -> {
+          if (!silent.contains(pod)) {
+            port.delay.recordRecovery(since, now);
+          }
+        });
+    port.silentSince.keySet().retainAll(silent);
+    port.confirmed.keySet().retainAll(silent);
+    silent.forEach(pod -> port.silentSince.putIfAbsent(pod, now));
+    if (port.histories.values().stream().anyMatch(PodHistory::isSteady)) {
+      silent.stream()
+          .filter(pod -> port.delay.hasPassed(port.silentSince.get(pod), now))
+          .forEach(pod -> port.confirmed.putIfAbsent(pod, now));
+    } else if (!port.confirmed.isEmpty()
+        && port.pods.values().stream().allMatch(pod -> port.history(pod).hasFailed())) {
+      // The unresponsive pods get clients again only if every other pod has failed too. After a
+      // scale-down, the remaining pods may merely not have been probed yet.
+      port.confirmed.clear();
     }
   }
 
@@ -319,7 +334,15 @@ public final class SilentPods {
    * caller must call {@link #probes} at short intervals.
    */
   public boolean isBusy() {
-    return !examined.isEmpty();
+    return examined.values().stream().anyMatch(port -> !port.histories.isEmpty());
+  }
+
+  /**
+   * Returns whether {@link #MAX_PORTS} is reached, so that the pods of further ports are not
+   * probed.
+   */
+  public boolean isFull() {
+    return examined.size() >= MAX_PORTS;
   }
 
   /**
@@ -339,6 +362,7 @@ public final class SilentPods {
                                 port.key.address().toString(),
                                 port.key.port(),
                                 pod.address().toString(),
-                                pod.node())));
+                                pod.node(),
+                                port.clientAnsweredAt - port.confirmed.get(pod) < 0)));
   }
 }

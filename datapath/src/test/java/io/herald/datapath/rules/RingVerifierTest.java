@@ -145,19 +145,32 @@ class RingVerifierTest {
   @CsvSource({
     "UP, 30, '', true",
     "UP, 29, '', false",
-    "UP, 30, d, false",
+    "UP, 30, d, true",
     "NODE_DOWN, 1000, '', false",
     "SPEAKER_DOWN, 1000, '', false"
   })
-  void ring_isBlocked_ifNoPeerAnswersAlthoughOneRuns(
+  void peer_isBlocked_ifItRunsAndDoesNotAnswer_whateverTheOthersDo(
       NodeStatus statusOfC, int rounds, String answering, boolean blocked) {
     var entry = new NodeView.Entry(statusOfC, 0, HeartbeatStatus.UNKNOWN, false, false, "");
     nodes = new NodeView(Map.of("c", entry), Set.of("c"), Map.of());
 
     membersAfter(rounds, answering);
-    assertThat(verifier.isBlocked()).isEqualTo(blocked);
+    assertThat(verifier.blockedNodes()).isEqualTo(blocked ? List.of("c") : List.of());
 
     membersAfter(1, "c");
-    assertThat(verifier.isBlocked()).isFalse();
+    assertThat(verifier.blockedNodes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UP, acd, true", "UP, ad, false", "NODE_DOWN, acd, false"})
+  void ring_isSteady_onlyWhileAllPeersAreUpAndAnswer(
+      NodeStatus status, String answering, boolean steady) {
+    var entry = new NodeView.Entry(status, 0, HeartbeatStatus.UNKNOWN, false, false, "");
+    nodes = new NodeView(Map.of("a", entry, "c", entry, "d", entry), Set.of(), Map.of());
+    membersAfter(1, "acd");
+
+    membersAfter(1, answering);
+
+    assertThat(verifier.isSteady(nodes)).isEqualTo(steady);
   }
 }

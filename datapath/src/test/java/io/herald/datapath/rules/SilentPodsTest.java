@@ -9,6 +9,7 @@ import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.noderules.SilentPod;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.model.state.NodeProblems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,8 +53,11 @@ class SilentPodsTest {
 
   /** Creates Services that all have the same pods. The first Service is {@link #WEB}. */
   private void serve(int services, int count, boolean affinity) {
-    List<Pod> ready =
-        IntStream.range(0, count).mapToObj(i -> new Pod(podAddress(i), 8080, "n" + i)).toList();
+    serve(services, IntStream.range(0, count), affinity);
+  }
+
+  private void serve(int services, IntStream numbers, boolean affinity) {
+    List<Pod> ready = numbers.mapToObj(i -> new Pod(podAddress(i), 8080, "n" + i)).toList();
     var port = new NodeRulesAddress.Port(new ServicePort("TCP", 80), affinity, affinity, ready);
     List<NodeRulesAddress> table = new ArrayList<>();
     all.clear();
@@ -102,7 +106,8 @@ class SilentPodsTest {
     assertThat(run(0.6)).containsExactly(pod(2));
     assertThat(pods.report(now)).isEmpty();
     run(6);
-    assertThat(pods.report(now)).containsExactly(new SilentPod("10.9.0.1", 80, "10.244.2.2", "n2"));
+    assertThat(pods.report(now))
+        .containsExactly(new SilentPod("10.9.0.1", 80, "10.244.2.2", "n2", false));
 
     answersClients = pod -> true;
     assertThat(run(2)).isEmpty();
@@ -162,16 +167,74 @@ class SilentPodsTest {
     assertThat(everSkipped).isEmpty();
   }
 
-  @Test
-  void podsOverflowInTurn_nothingIsSkippedOnceTheFirstHasReturned() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 8})
+  void podsOverflowInTurn_nothingIsSkippedOnceThatHasRepeated(int secondsEach) {
     serve(1, 3, false);
-    for (int turn = 0; turn < 10; turn++) {
+    for (int turn = 0; turn < 60; turn++) {
       Destination full = pod(turn % 3);
       answersClients = pod -> !pod.equals(full);
-      run(3);
+      run(secondsEach);
+      if (turn == 4) {
+        everSkipped.clear();
+      }
     }
+    assertThat(everSkipped).isEmpty();
 
-    assertThat(changes).as("the second pod is skipped just before the first returns").isEqualTo(4);
+    answersClients = pod -> !pod.equals(pod(0));
+    assertThat(run(35)).as("a lasting silence").containsExactly(pod(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 5", "3, 20", "100, 20"})
+  void secondFaultAfterOneRecovery_isSkippedAsQuicklyAsTheFirst(int count, int pause) {
+    serve(1, count, false);
+    answersClients = pod(0)::equals;
+    run(30);
+    answersClients = pod -> true;
+    assertThat(run(pause)).isEmpty();
+
+    answersClients = pod -> !pod.equals(pod(2));
+    assertThat(run(0.6)).containsExactly(pod(2));
+  }
+
+  @Test
+  void secondFault_withoutClientsSinceTheRecovery_isSkippedAsQuicklyAsTheFirst() {
+    serve(1, 3, false);
+    answersClients = pod -> !pod.equals(pod(2));
+    run(30);
+    all.clear();
+    answersClients = pod -> true;
+    run(20);
+
+    serve(1, 3, false);
+    answersClients = pod(0)::equals;
+    assertThat(run(0.6)).containsExactlyInAnyOrder(pod(1), pod(2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, 2, 6", "2, 1, 3"})
+  void podsThatAnsweredProbesAreRemoved_theSilentPodStaysSkipped(int count, int first, int end) {
+    Destination silent = pod(count - 1);
+    serve(1, count, false);
+    answersClients = pod -> !pod.equals(silent);
+    run(6);
+
+    serve(1, IntStream.range(first, end), false);
+
+    assertThat(run(40)).containsExactly(silent);
+    assertThat(changes).isOne();
+  }
+
+  @Test
+  void firstPodsRefuseConnections_aLaterOneAnswers_theSilentPodIsSkipped() {
+    serve(1, 4, false);
+    answersClients = pod -> !pod.equals(pod(3));
+    answersProbes =
+        pod ->
+            pod.equals(pod(3)) ? Reply.NONE : pod.equals(pod(2)) ? Reply.ACCEPTED : Reply.REFUSED;
+
+    assertThat(run(3)).containsExactly(pod(3));
   }
 
   @ParameterizedTest
@@ -242,6 +305,7 @@ class SilentPodsTest {
     answersClients = pod -> pod.pod().equals(podAddress(0));
 
     assertThat(run(30)).hasSize(SilentPods.MAX_PORTS);
+    assertThat(pods.isFull()).isTrue();
     assertThat(mostProbes).isLessThanOrEqualTo(SilentPods.MAX_PROBES);
   }
 
@@ -252,5 +316,25 @@ class SilentPodsTest {
     pods.recordClient(new Destination(WEB, 22, podAddress(1)), false, now);
 
     assertThat(pods.probes(now)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, no pod answers the clients of 10.9.0.1, a NetworkPolicy",
+    "true, the pod network of n0, broken"
+  })
+  void onlyTheLocalPodAnswersProbes_theFirstCauseDependsOnItsClients(
+      boolean answers, String start, String cause) {
+    serve(1, 3, false);
+    answersClients = pod -> answers && pod.equals(pod(0));
+    answersProbes = pod -> pod.equals(pod(0)) ? Reply.ACCEPTED : Reply.NONE;
+    if (!answers) {
+      // The clients that a policy rejects on this node are never sampled.
+      all.remove(pod(0));
+    }
+    run(10);
+
+    String message = NodeProblems.ofSilentPods("n0", pods.report(now).toList()).get(0).message();
+    assertThat(message.split("; ", -1)[1]).startsWith(start).contains(cause);
   }
 }

@@ -168,6 +168,12 @@ final class AlertsTest {
         running("a node fails a check")
             .with("herald_node_check_failed{failed_node=\"n2\", check=\"kubelet\"}", ALWAYS)
             .fires(1, "HeraldNodeCheckFailed"),
+        running("a node lacks a kernel module")
+            .problem("RulesFailed", "warning", minute -> true)
+            .fires(5, "HeraldNodeRulesFailed"),
+        running("kube-proxy keeps crashing")
+            .problem("KubeProxyDown", "degraded", minute -> true)
+            .fires(10, "HeraldKubeProxyDown"),
         running("a speaker never started")
             .speaker("herald", "n2", minute -> false)
             .fires(5, "HeraldSpeakerUnreachable"),

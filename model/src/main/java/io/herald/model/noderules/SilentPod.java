@@ -8,5 +8,8 @@ package io.herald.model.noderules;
  * @param port the Service's port
  * @param pod the pod's IP address
  * @param node the pod's node, or an empty string for an endpoint outside the cluster
+ * @param noClientAnswered whether no pod of the port has answered a sampled client since this pod
+ *     was excluded
  */
-public record SilentPod(String address, long port, String pod, String node) {}
+public record SilentPod(
+    String address, long port, String pod, String node, boolean noClientAnswered) {}

@@ -4,12 +4,15 @@ import io.herald.model.noderules.GatewayStatus;
 import io.herald.model.noderules.SilentPod;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
+import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.RingReport;
 import io.herald.model.state.StateDocument.Rings;
 import io.herald.model.state.StateDocument.Rules;
 import io.herald.model.state.StateDocument.WireFault;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +24,33 @@ public final class NodeProblems {
 
   /** The most pods or addresses that one message names. */
   private static final int MAX_NAMED = 5;
+
+  /** The kernel modules that Herald's nftables rules use. */
+  public static final List<String> KERNEL_MODULES =
+      List.of(
+          "nf_conntrack_netlink",
+          "nf_tables",
+          "nft_chain_nat",
+          "nft_ct",
+          "nft_dup_ipv4",
+          "nft_dup_ipv6",
+          "nft_fib_ipv4",
+          "nft_fib_ipv6",
+          "nft_fwd_netdev",
+          "nft_hash",
+          "nft_limit",
+          "nft_masq",
+          "nft_nat",
+          "nft_numgen",
+          "nft_redir",
+          "nft_reject_inet",
+          "nft_reject_ipv4",
+          "nft_reject_ipv6");
+
+  private static final String LOAD_MODULES =
+      "load the kernel modules "
+          + String.join(" ", KERNEL_MODULES)
+          + " at boot, because SELinux can keep a speaker from loading them (docs/failover.md#kernel-modules)";
 
   private NodeProblems() {}
 
@@ -34,9 +64,9 @@ public final class NodeProblems {
 
   /**
    * Returns a warning for each interface and IP family on which this node cannot pass packets to
-   * any other node. An address that moves there loses its open connections.
+   * some other nodes. An address that moves here from them loses its open connections.
    *
-   * @param rings the interfaces and IP families on which no other node returns this node's probes
+   * @param rings the nodes that do not return this node's probes, for each interface and IP family
    */
   public static List<Problem> ofBlockedRings(String node, List<RingReport> rings) {
     return rings.stream()
@@ -45,8 +75,8 @@ public final class NodeProblems {
                 Problem.warning(
                     ProblemCode.NODE_RULES_BLOCKED,
                     node,
-                    "the %s probes that this node sends on %s come back from no other node, so an address that moves to this node loses its open connections"
-                        .formatted(ring.family(), ring.link()),
+                    "the %s probes that this node sends on %s do not come back from %s, so an address that moves from there to this node loses its open connections"
+                        .formatted(ring.family(), ring.link(), names(ring.nodes().stream())),
                     "let the nodes' firewalls pass outgoing packets to the pools' addresses from any source, including untracked packets; turn off"
                         + " source address filters on the nodes' switch ports; and use the queue discipline fq_codel instead of fq"))
         .toList();
@@ -55,8 +85,7 @@ public final class NodeProblems {
   /**
    * Returns the warnings about a node's nftables rules: that it cannot spread addresses, that the
    * rules of a feature failed to load, or that a gateway does not work. A node that can load no
-   * nftables rules at all gets no warnings about single features, unless the operator has asked for
-   * spreading.
+   * nftables rules at all gets one warning about that, in place of those about single features.
    *
    * @param spreadProblem why the node cannot spread addresses although spreading is turned on, or
    *     an empty string
@@ -71,17 +100,28 @@ public final class NodeProblems {
               "it cannot spread addresses: " + spreadProblem,
               "remove that cause on the node (docs/spreading.md has the requirements), or turn spreading off"));
     }
-    if (rings.problem().isEmpty() || !spreadProblem.isEmpty()) {
-      rules
-          .failures()
+    if (rings.problem().isEmpty()) {
+      Map<String, StateDocument.Failure> byPurpose = new TreeMap<>();
+      Stream.concat(rules.failures().stream(), rules.selfTest().failures().stream())
+          .forEach(failure -> byPurpose.put(failure.purpose(), failure));
+      byPurpose
+          .values()
           .forEach(
               failure ->
                   problems.add(
                       Problem.warning(
-                          ProblemCode.RULES_FAILED,
-                          node,
-                          "it cannot " + failure.purpose() + ": " + failure.error(),
-                          "give the node the kernel version and the modules that docs/failover.md#the-node-rules lists")));
+                          ProblemCode.RULES_FAILED, node, failure.message(), LOAD_MODULES)));
+    } else {
+      problems.add(
+          Problem.warning(
+              ProblemCode.RULES_FAILED,
+              node,
+              "its node rules do not work, so an address that moves to it loses its connections: "
+                  + rings.problem(),
+              (rings.problem().equals(KubeProxy.REPLACED)
+                      ? ""
+                      : LOAD_MODULES + ", give the speakers NET_ADMIN, or ")
+                  + "turn the node rules off"));
     }
     for (GatewayStatus gateway : rules.gateways()) {
       if (!gateway.problem().isEmpty()) {
@@ -121,9 +161,33 @@ public final class NodeProblems {
                                     pod.node().isEmpty()
                                         ? pod.pod()
                                         : pod.pod() + " on " + pod.node())),
-                    likelyCause(node, pods)),
+                    policyHint(pods) + likelyCause(node, pods)),
             "check the network plugin, its tunnels or BGP sessions, the firewalls and the NetworkPolicies; this finds a pod: kubectl get pods -A --field-selector status.podIP="
                 + pods.get(0).pod()));
+  }
+
+  /**
+   * Returns the start of a sentence that blames a NetworkPolicy, if only probes are answered.
+   * Network plugins admit a node's own packets to its pods, even if a policy denies all clients.
+   */
+  private static String policyHint(List<SilentPod> pods) {
+    List<String> denied =
+        pods.stream().filter(SilentPod::noClientAnswered).map(SilentPod::address).toList();
+    return denied.isEmpty()
+        ? ""
+        : "no pod answers the clients of %s, so a NetworkPolicy probably denies them; otherwise, "
+            .formatted(names(denied.stream()));
+  }
+
+  /**
+   * Returns the warning that a node has reached its limit of Service ports whose pods it probes.
+   */
+  public static Problem ofTooManySilentPorts(String node) {
+    return Problem.warning(
+        ProblemCode.PODS_SILENT,
+        node,
+        "so many Service ports have unanswered connections that this node cannot probe the pods of further ports, and does not skip them",
+        "repair the Services whose pods do not answer, or the node's pod network");
   }
 
   private static String likelyCause(String node, List<SilentPod> pods) {

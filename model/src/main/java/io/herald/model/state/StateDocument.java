@@ -162,11 +162,23 @@ public record StateDocument(
       List<Skipped> skipped,
       List<SilentPod> silent,
       List<GatewayStatus> gateways,
-      List<Failure> failures) {}
+      List<Failure> failures,
+      SelfTest selfTest) {}
+
+  /**
+   * The result of testing the rules that are loaded only when a node or a pod fails.
+   *
+   * @param done whether the test has run, which it never does on speakers up to release 0.6.0
+   */
+  public record SelfTest(boolean done, List<Failure> failures) {}
 
   public record Skipped(String address, long pods) {}
 
-  public record Failure(String purpose, String error) {}
+  public record Failure(String purpose, String error) {
+    public String message() {
+      return "it cannot " + purpose + ": " + error;
+    }
+  }
 
   /**
    * The state of the nftables rules that keep TCP connections open when an address moves to this

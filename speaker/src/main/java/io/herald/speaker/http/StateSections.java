@@ -169,14 +169,7 @@ public final class StateSections {
       StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
     state.section(StateSection.RINGS, () -> write(rings(rules.connectionRules().ringStatus())));
     state.section(StateSection.RULES, () -> write(rules(rules)));
-    state.problems(
-        "rules",
-        () ->
-            NodeProblems.ofRules(
-                node,
-                rules(rules),
-                rings(rules.connectionRules().ringStatus()),
-                spreadProblem.get()));
+    state.problems("rules", () -> ruleProblems(node, rules, spreadProblem.get()));
     state.problems(
         "rings",
         () -> NodeProblems.ofBlockedRings(node, rules.connectionRules().ringStatus().blocked()));
@@ -185,6 +178,18 @@ public final class StateSections {
         () -> NodeProblems.ofDroppedCopies(node, rules.connectionRules().droppedCopies()));
     state.problems(
         "silent pods", () -> NodeProblems.ofSilentPods(node, rules.silentPods().report()));
+    state.problems(
+        "silent ports",
+        () ->
+            rules.silentPods().isFull()
+                ? List.of(NodeProblems.ofTooManySilentPorts(node))
+                : List.of());
+  }
+
+  /** Returns the problems of the rules and gateways that do not work on this node. */
+  public static List<Problem> ruleProblems(String node, NodeRules rules, String spreadProblem) {
+    return NodeProblems.ofRules(
+        node, rules(rules), rings(rules.connectionRules().ringStatus()), spreadProblem);
   }
 
   public static void registerReplacedSpeakers(StateRegistry state, ReplacedSpeakers replaced) {
@@ -302,7 +307,8 @@ public final class StateSections {
         status.gateways(),
         failures.entrySet().stream()
             .map(entry -> new Failure(entry.getKey(), entry.getValue()))
-            .toList());
+            .toList(),
+        rules.selfTest().result());
   }
 
   private static Share share(Shares.Share share) {
