@@ -5,6 +5,9 @@ import static io.herald.model.json.Json.field;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.herald.configuration.ResourceKind;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings;
@@ -14,6 +17,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Tests whether a speaker could run the allocator, without running it. It opens the allocator's
@@ -26,48 +31,91 @@ public final class AllocatorAccess {
   private record Permission(
       String verb, String group, String resource, String namespace, String name) {
 
-    JsonObject review() {
+    JsonObject attributes() {
       String[] parts = resource.split("/", 2);
-      JsonObject attributes =
-          Json.object(
-              field("verb", verb),
-              field("group", group),
-              field("resource", parts[0]),
-              field("subresource", parts.length > 1 ? parts[1] : ""),
-              field("namespace", namespace),
-              field("name", name));
+      return Json.object(
+          field("verb", verb),
+          field("group", group),
+          field("resource", parts[0]),
+          field("subresource", parts.length > 1 ? parts[1] : ""),
+          field("namespace", namespace),
+          field("name", name));
+    }
+
+    String title() {
+      return verb + " " + resource;
+    }
+
+    JsonObject review() {
       return Json.object(
           field("apiVersion", "authorization.k8s.io/v1"),
           field("kind", "SelfSubjectAccessReview"),
-          field("spec", Json.object(field("resourceAttributes", attributes))));
+          field("spec", Json.object(field("resourceAttributes", attributes()))));
     }
   }
 
   private AllocatorAccess() {}
 
   /**
-   * Returns why the allocator could not work with these settings, such as a missing permission, or
-   * an empty string. An API server that is too busy to check the permissions does not count as a
-   * problem. Blocks.
+   * Returns the first permission that the allocator needs and this process lacks, such as "update
+   * leases". The result is also empty if the API server is too busy to check. Blocks.
+   *
+   * @throws IOException if the allocator could not use the API server at all
    */
-  public static String problem(KubernetesSettings settings) {
+  public static Optional<String> missingPermission(KubernetesSettings settings) throws IOException {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {
       for (Permission needed : permissions(settings)) {
         JsonObject answer =
             connection.write("POST", REVIEWS, needed.review(), ApiConnection.OBJECT, TIMEOUT);
-        if (Json.text(Json.child(answer, "status"), "allowed").equals("false")) {
-          return "it has no permission to " + needed.verb() + " " + needed.resource();
+        if (isDenied(answer)) {
+          return Optional.of(needed.title());
         }
       }
-      return "";
-    } catch (IOException | JsonParseException e) {
-      return String.valueOf(e.getMessage());
+    } catch (JsonParseException e) {
+      throw new IOException(e.getMessage(), e);
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
-      return problem.kind() == ApiProblem.Kind.UNREACHABLE || e.getCode() == 401
-          ? "its API server cannot be used: " + problem.message()
-          : "";
+      if (problem.kind() == ApiProblem.Kind.UNREACHABLE || e.getCode() == 401) {
+        throw new IOException("its API server cannot be used: " + problem.message(), e);
+      }
     }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the permissions that an allocator with the default settings needs, and that a
+   * ServiceAccount lacks.
+   */
+  public static List<String> deniedTo(ClusterAccess cluster, String namespace, String account)
+      throws AccessException {
+    String user = "system:serviceaccount:" + namespace + ":" + account;
+    var groups =
+        List.of(
+            "system:authenticated",
+            "system:serviceaccounts",
+            "system:serviceaccounts:" + namespace);
+    List<String> denied = new ArrayList<>();
+    for (Permission needed : permissions(KubernetesSettings.of(namespace, account))) {
+      Tree answer =
+          cluster.create(
+              "/apis/authorization.k8s.io/v1/subjectaccessreviews",
+              Map.of(
+                  "apiVersion",
+                  "authorization.k8s.io/v1",
+                  "kind",
+                  "SubjectAccessReview",
+                  "spec",
+                  Map.of(
+                      "user", user, "groups", groups, "resourceAttributes", needed.attributes())));
+      if (isDenied(answer.json())) {
+        denied.add(needed.title());
+      }
+    }
+    return denied;
+  }
+
+  private static boolean isDenied(JsonObject review) {
+    return Json.text(Json.child(review, "status"), "allowed").equals("false");
   }
 
   private static List<Permission> permissions(KubernetesSettings settings) {

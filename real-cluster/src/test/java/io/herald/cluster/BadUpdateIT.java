@@ -118,7 +118,67 @@ class BadUpdateIT {
   }
 
   @Test
-  void frrThatCannotBeReached_replacesNoOther(@TempDir Path folder) throws IOException {
+  void manifestsWithoutThePermissionForTheLease_areUndoneByTheInstaller(@TempDir Path folder) {
+    var terminal = new Terminal(herald.cluster(), folder);
+    terminal.succeed(
+        "mkdir clone && cp -rL manifests clone/ && sed -i 's/leases/mistakes/' clone/manifests/base/rbac/role.yaml");
+
+    var result = terminal.run("bin/herald install --force --from clone --image " + herald.image());
+
+    assertThat(result.exit()).as(result.output()).isEqualTo(1);
+    assertThat(result.output()).contains("no permission to get leases", "are restored");
+    assertThat(pods()).isEqualTo(before);
+    herald.web("later", 1);
+    herald.awaitAddress("later");
+  }
+
+  @Test
+  void updateThatRemovesThePermissionForTheLease_replacesNoOther_untilItIsBack(
+      @TempDir Path folder) {
+    var terminal = new Terminal(herald.cluster(), folder);
+    var editRole =
+        "kubectl -n herald-system get role herald-speaker -o yaml | sed s/%s/%s/ | kubectl replace -f -";
+    terminal.succeed(editRole.formatted("leases", "mistakes"));
+    try {
+      setMemory("321Mi");
+
+      assertThat(awaitStop(terminal)).contains("no permission to get leases");
+      assertOnlyOneIsReplaced();
+    } finally {
+      terminal.succeed(editRole.formatted("mistakes", "leases"));
+    }
+    herald.awaitSpeakers();
+  }
+
+  @Test
+  void updateThatBreaksAllSessions_replacesNoOther_althoughOneNodeNeverHadItsSession(
+      @TempDir Path folder) throws IOException {
+    var nodes = herald.cluster().nodes();
+    var router = herald.router(1).host().namespace();
+    var refuse =
+        "add table inet test; add chain inet test in { type filter hook input priority 0; }; add rule inet test in %s tcp dport 179 ct state new drop";
+    var faulty = nodes.get(0).host().addresses().ipv4();
+    router.run("nft", refuse.formatted("ip saddr " + faulty)).orThrow("nft");
+    try {
+      useBgp(nodes.size() - 1);
+      router.run("nft", refuse.formatted("")).orThrow("nft");
+
+      // The update must begin on a healthy node, so this test deletes that node's pod itself.
+      herald.kubectl(SPEAKERS + "{\"spec\":{\"updateStrategy\":{\"type\":\"OnDelete\"}}}");
+      setMemory("321Mi");
+      herald.kubectl(
+          "-n herald-system delete pods --field-selector=spec.nodeName=" + nodes.get(1).name());
+      herald.kubectl(SPEAKERS + "{\"spec\":{\"updateStrategy\":{\"type\":\"RollingUpdate\"}}}");
+
+      assertThat(awaitStop(new Terminal(herald.cluster(), folder))).contains("BGPPeer router (");
+      assertOnlyOneIsReplaced();
+    } finally {
+      router.run("nft", "delete table inet test");
+    }
+  }
+
+  /** Installs Herald with FRR, and waits until the router has this many routes to the Service. */
+  private void useBgp(int routes) throws IOException {
     assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
     herald.cluster().load(TestCluster.FRR_IMAGE);
     var router = herald.router(1);
@@ -132,8 +192,14 @@ class BadUpdateIT {
         {apiVersion: metallb.io/v1beta1, kind: BGPAdvertisement, metadata: {name: router, namespace: herald-system}}
         """
             .formatted(router.host().addresses().ipv4()));
-    herald.awaitRoutes(router, address + "/32");
+    router.awaitNextHops(
+        routes + " routes", address + "/32", hops -> hops.size() == routes, Duration.ofMinutes(2));
     before = pods();
+  }
+
+  @Test
+  void frrThatCannotBeReached_replacesNoOther(@TempDir Path folder) throws IOException {
+    useBgp(before.size());
 
     herald.kubectl(
         "-n herald-system set env daemonset/speaker -c speaker HERALD_BGP_FRR_SOCKETS=/tmp");

@@ -143,7 +143,12 @@ public final class SpeakerProcess implements SpeakerControl {
     try (var components = LongLivedComponents.open(context)) {
       StatusRegistration.register(context, components);
       UpdateTrial.start(
-          context.settings(), context.state(), context.keys(), context.cluster(), components.bgp());
+          context.settings(),
+          context.state(),
+          context.keys(),
+          context.cluster(),
+          components.bgp(),
+          this::system);
       boolean first = true;
       while (startNext(components, first)) {
         first = false;

@@ -6,6 +6,8 @@ import io.herald.commands.client.PodCreationFailures;
 import io.herald.commands.doctor.CiliumPoolsCheck;
 import io.herald.commands.undo.InstallRecord;
 import io.herald.commands.undo.WorkingRevision;
+import io.herald.kubernetes.AllocatorAccess;
+import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -251,9 +253,13 @@ final class ClusterInstaller {
     for (SavedObjects.Saved object : saved.all()) {
       writer.repairRecord(object.before().orElse(Tree.EMPTY), object.manifest());
     }
+    Optional<List<String>> deniedBefore = upgrade ? deniedPermissions() : Optional.empty();
     writer.apply(plan.prerequisites());
     if (!admitted) {
       requireAdmission();
+    }
+    if (deniedBefore.isPresent()) {
+      requirePermissions(deniedBefore.get());
     }
     state =
         "Kubernetes may be replacing the speakers, and the admission policies and the pool may be missing; "
@@ -277,6 +283,28 @@ final class ClusterInstaller {
             + AGAIN
             + " to wait for them"
             + (upgrade ? ". If the update stops, " + UNDO : "");
+  }
+
+  /**
+   * Fails if the new roles have taken a permission from the allocator. The speakers' own trial
+   * cannot notice that if no pod is replaced, or if there is only one node.
+   */
+  private void requirePermissions(List<String> deniedBefore) throws InstallException {
+    List<String> lost = new ArrayList<>(deniedPermissions().orElse(List.of()));
+    lost.removeAll(deniedBefore);
+    if (!lost.isEmpty()) {
+      throw new InstallException(
+          "the new roles give the speakers no permission to " + String.join(", ", lost));
+    }
+  }
+
+  private Optional<List<String>> deniedPermissions() {
+    try {
+      return Optional.of(AllocatorAccess.deniedTo(client.cluster(), facts.namespace(), SPEAKER));
+    } catch (AccessException e) {
+      print.accept("note: the speakers' permissions are not checked: " + e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /**

@@ -84,8 +84,8 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /** Creates an object in the collection at {@code path}. */
-  public void create(String path, Map<String, ?> object) throws AccessException {
-    write("create", "POST", path, object, ApiConnection.OBJECT);
+  public Tree create(String path, Map<String, ?> object) throws AccessException {
+    return Tree.of(write("create", "POST", path, object, ApiConnection.OBJECT));
   }
 
   /** Returns the object at {@code path}, or empty if it or its kind does not exist. */
@@ -110,11 +110,12 @@ public final class ClusterAccess implements AutoCloseable {
     write("delete", "DELETE", path, Map.of(), ApiConnection.OBJECT);
   }
 
-  private void write(String what, String method, String path, Map<String, ?> content, String type)
+  private JsonObject write(
+      String what, String method, String path, Map<String, ?> content, String type)
       throws AccessException {
     JsonObject body =
         new GsonBuilder().serializeNulls().create().toJsonTree(content).getAsJsonObject();
-    ask(what, path, () -> connection.write(method, path, body, type, Timeouts.REQUEST));
+    return ask(what, path, () -> connection.write(method, path, body, type, Timeouts.REQUEST));
   }
 
   /**

@@ -5,50 +5,57 @@ import io.herald.kubernetes.pods.PodUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
- * The faults that a speaker has after a rolling update and the other speakers do not have. A fault
- * belongs to a part of the speaker, such as FRR or a BGP session. It counts only if another speaker
- * is known to use the same part, and none reports a fault of it. An update is therefore not held up
- * by a fault that it has not caused, nor by speakers that cannot be reached.
+ * The faults that a speaker has after a rolling update, and that the update may have caused. A
+ * fault counts if its part works on at least half of the other speakers that are known to use it.
+ * An update is therefore not held up by a fault that most speakers had before, nor by speakers that
+ * cannot be reached. A missing permission always counts, because all revisions share one role.
  *
- * @param ofRevision the faults of parts that work only on speakers with another revision of the
+ * @param ofRevision the faults of parts that work on no ready speaker with this revision of the
  *     DaemonSet. These faults stop the update.
  * @param ofNode the faults of parts that work on another node with this revision. They do not stop
  *     the update, because the node's previous speaker probably had them too.
  */
-record TrialFaults(List<String> ofRevision, List<String> ofNode) {
+record TrialFaults(List<Fault> ofRevision, List<Fault> ofNode) {
   static final TrialFaults NONE = new TrialFaults(List.of(), List.of());
 
+  record Fault(SpeakerPart part, String reason) {
+    @Override
+    public String toString() {
+      return part + " (" + reason + ")";
+    }
+  }
+
   /**
-   * Returns the faults that this speaker has and the others do not. The maps have the fault of each
-   * part of a speaker, such as FRR, or an empty string if the part works.
+   * Compares this speaker's parts with those of the others. A map lacks the parts whose state is
+   * unknown.
    */
   static TrialFaults of(
-      PodUpdate update, Map<String, String> own, Map<Pod, Map<String, String>> others) {
-    List<String> ofRevision = new ArrayList<>();
-    List<String> ofNode = new ArrayList<>();
-    new TreeMap<>(own)
-        .forEach(
-            (part, fault) -> {
-              // Do not compare with updated speakers that are not ready yet. If the update broke a
-              // part on two of them, each would otherwise conclude that the update is not the
-              // cause.
-              List<Pod> users =
-                  others.keySet().stream()
-                      .filter(pod -> pod.ready() || !update.hasOwnRevision(pod))
-                      .filter(pod -> others.getOrDefault(pod, Map.of()).containsKey(part))
-                      .toList();
-              boolean worksElsewhere =
-                  !users.isEmpty()
-                      && users.stream()
-                          .allMatch(pod -> "".equals(others.getOrDefault(pod, Map.of()).get(part)));
-              if (!fault.isEmpty() && worksElsewhere) {
-                (users.stream().anyMatch(update::hasOwnRevision) ? ofNode : ofRevision)
-                    .add(part + " (" + fault + ")");
-              }
-            });
+      PodUpdate update,
+      Map<SpeakerPart, PartState> own,
+      Map<Pod, Map<SpeakerPart, PartState>> others) {
+    List<Fault> ofRevision = new ArrayList<>();
+    List<Fault> ofNode = new ArrayList<>();
+    for (SpeakerPart part : own.keySet().stream().sorted(SpeakerPart.ORDER).toList()) {
+      if (own.get(part) instanceof PartState.Fails fails) {
+        // Do not compare with updated speakers that are not ready yet. If the update broke a part
+        // on two of them, each would otherwise conclude that the update is not the cause.
+        List<Pod> users =
+            others.keySet().stream()
+                .filter(pod -> pod.ready() || !update.hasOwnRevision(pod))
+                .filter(pod -> others.get(pod).containsKey(part))
+                .toList();
+        List<Pod> working =
+            users.stream()
+                .filter(pod -> others.get(pod).get(part).equals(PartState.WORKS))
+                .toList();
+        if (part.isShared() || (!working.isEmpty() && 2 * working.size() >= users.size())) {
+          (working.stream().anyMatch(update::hasOwnRevision) ? ofNode : ofRevision)
+              .add(new Fault(part, fails.reason()));
+        }
+      }
+    }
     return new TrialFaults(ofRevision, ofNode);
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.speaker.startup;
 
+import akka.actor.typed.ActorSystem;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
@@ -7,6 +8,7 @@ import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
+import io.herald.model.json.Records;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.threads.Threads;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -79,7 +82,8 @@ public final class UpdateTrial {
       StateRegistry state,
       SpeakerKeys keys,
       ClusterView cluster,
-      Optional<NodeBgp> bgp) {
+      Optional<NodeBgp> bgp,
+      Supplier<Optional<? extends ActorSystem<?>>> system) {
     Duration length = settings.cluster().updateTrial();
     if (length.isZero() || settings.discovery().method() == Settings.Discovery.Method.LIST) {
       return;
@@ -92,7 +96,7 @@ public final class UpdateTrial {
             var pods =
                 new SpeakerPods(
                     account, settings.node().namespace(), settings.discovery().podLabelSelector());
-            var checks = new TrialChecks(settings, state, keys, bgp);
+            var checks = new TrialChecks(settings, state, keys, bgp, system);
             BooleanSupplier joined = () -> cluster.own().identity().isPresent();
             new UpdateTrial(length).run(pods, settings.node().name(), state, checks, joined);
           } catch (IOException e) {
@@ -183,8 +187,8 @@ public final class UpdateTrial {
 
     String node = update.own().node();
     String cause =
-        "these parts work for the earlier speakers, but not for its new one: "
-            + String.join(", ", faults.ofRevision());
+        "these parts worked for the earlier speakers, but not for its new one: "
+            + String.join(", ", Records.texts(faults.ofRevision()));
     Optional<Problem> problem =
         memoryProblem(update.own().memoryLimit(), node)
             .or(

@@ -58,13 +58,17 @@ class UpdateTrialTest {
     assertThat(run(later, 100)).isEqualTo(100);
 
     serves = true;
-    faults = new TrialFaults(List.of(), List.of("BGP (down)"));
+    faults =
+        new TrialFaults(
+            List.of(), List.of(new TrialFaults.Fault(SpeakerPart.Kind.BGP.part(), "down")));
     assertThat(run(later, 1000)).isEqualTo(40);
   }
 
   @Test
   void faultOfTheRevision_stopsTheUpdate_andIsReportedIfItLasts() {
-    faults = new TrialFaults(List.of("FRR (no answer)"), List.of());
+    faults =
+        new TrialFaults(
+            List.of(new TrialFaults.Fault(SpeakerPart.Kind.FRR.part(), "no answer")), List.of());
     run(NEW_POD, 30);
     assertThat(state.problems()).isEmpty();
 

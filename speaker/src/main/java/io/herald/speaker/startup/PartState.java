@@ -1,0 +1,21 @@
+package io.herald.speaker.startup;
+
+import java.util.Optional;
+
+/** Whether a {@link SpeakerPart} works on one speaker. */
+sealed interface PartState {
+  PartState WORKS = new Works();
+
+  record Works() implements PartState {}
+
+  record Fails(String reason) implements PartState {}
+
+  static PartState of(Optional<String> fault) {
+    return fault.<PartState>map(Fails::new).orElse(WORKS);
+  }
+
+  /** Converts a field of a speaker's report, which is empty if there is no problem. */
+  static PartState ofReported(String problem) {
+    return problem.isEmpty() ? WORKS : new Fails(problem);
+  }
+}
