@@ -551,6 +551,7 @@ final class AllocatorActor {
             pool -> Allocation.holders(observed, pool, settings.loadBalancerClass()),
             Instant.now());
     dynamicPools.update(observed, facts, state == AllocatorState.ALLOCATING);
+    lastDecision.recordPools(dynamicPools.problems());
     Plan plan = planner.orElseThrow().plan();
     ClusterSnapshot snapshot =
         dynamicPools.resolve(
@@ -564,6 +565,7 @@ final class AllocatorActor {
         snapshot,
         planner.orElseThrow(),
         inputs.speakers().values(),
+        ports.expectedSpeakers().get(),
         inputs.view().silentNodes(),
         state,
         tryStartPlacing(snapshot),

@@ -226,7 +226,8 @@ final class AllocatorSupervisor {
             ports.api(),
             status -> self.tell(new ChildStatus(number, status)),
             ports.health(),
-            ports.proxies());
+            ports.proxies(),
+            ports.expectedSpeakers());
     child = context.spawn(AllocatorActor.create(settings, api, own), "term-" + number);
     context.watch(child);
   }

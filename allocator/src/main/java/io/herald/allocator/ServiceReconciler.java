@@ -56,6 +56,7 @@ final class ServiceReconciler {
    *
    * @param snapshot the state of the cluster, which must include a valid configuration
    * @param speakers the reports of the live speakers
+   * @param expectedSpeakers the nodes that have a speaker's pod, as far as that is known
    * @param deadNodes the nodes that the allocator's speaker finds to be down
    * @param state {@link AllocatorState#PLANNING} or {@link AllocatorState#ALLOCATING}
    * @param mayPlace whether enough speakers have reported to choose owners
@@ -65,6 +66,7 @@ final class ServiceReconciler {
       ClusterSnapshot snapshot,
       Planner planner,
       Collection<SpeakerReport> speakers,
+      Set<String> expectedSpeakers,
       Set<String> deadNodes,
       AllocatorState state,
       boolean mayPlace,
@@ -268,7 +270,8 @@ final class ServiceReconciler {
         adopted,
         planner.podTimeline(pass.snapshot(), pass.speakers(), pass.nanos()),
         planner.unservedAddresses(pass.speakers(), pass.nanos()),
-        planner.placedEarly(pass.speakers(), snapshot.nodes().size(), pass.nanos()));
+        planner.placedEarly(
+            pass.speakers(), pass.expectedSpeakers(), snapshot.nodes().size(), pass.nanos()));
   }
 
   /**

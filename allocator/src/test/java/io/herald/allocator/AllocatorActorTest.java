@@ -112,7 +112,7 @@ class AllocatorActorTest {
             TestSpeaker.SETTINGS,
             api,
             new AllocatorPorts(
-                () -> api, statuses::add, new AllocatorHealth(), TestSpeaker.PROXIES)));
+                () -> api, statuses::add, new AllocatorHealth(), TestSpeaker.PROXIES, Set::of)));
   }
 
   private static ConditionFactory soon() {

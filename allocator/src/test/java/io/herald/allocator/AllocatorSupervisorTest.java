@@ -11,6 +11,7 @@ import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.KubernetesApi;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -64,7 +65,8 @@ class AllocatorSupervisorTest {
                 () -> server.connect("n1"),
                 this::takeTheLeaseAwayAtFirst,
                 health,
-                TestSpeaker.PROXIES)));
+                TestSpeaker.PROXIES,
+                Set::of)));
     await().until(() -> server.opened.size() == 2);
     await().until(() -> server.opened.get(0).isClosed());
     assertThat(server.opened.get(1).isWatching()).as("does not hold the Lease").isFalse();
@@ -87,7 +89,8 @@ class AllocatorSupervisorTest {
     var now = new AtomicLong();
     var lasting = new AllocatorHealth(now::get);
     var ports =
-        new AllocatorPorts(() -> server.connect("n1"), statuses::add, lasting, TestSpeaker.PROXIES);
+        new AllocatorPorts(
+            () -> server.connect("n1"), statuses::add, lasting, TestSpeaker.PROXIES, Set::of);
     var elector = speaker.kit.spawn(Elector.create(TestSpeaker.SETTINGS, ports, acting -> {}));
     await().until(() -> !statuses.isEmpty());
 
@@ -101,7 +104,7 @@ class AllocatorSupervisorTest {
     return speaker.kit.spawn(
         AllocatorSupervisor.create(
             TestSpeaker.SETTINGS,
-            new AllocatorPorts(api, statuses::add, health, TestSpeaker.PROXIES)));
+            new AllocatorPorts(api, statuses::add, health, TestSpeaker.PROXIES, Set::of)));
   }
 
   /**
@@ -118,7 +121,11 @@ class AllocatorSupervisorTest {
             AllocatorSupervisor.create(
                 TestSpeaker.SETTINGS,
                 new AllocatorPorts(
-                    () -> before.connect("n1"), statuses::add, health, TestSpeaker.PROXIES)));
+                    () -> before.connect("n1"),
+                    statuses::add,
+                    health,
+                    TestSpeaker.PROXIES,
+                    Set::of)));
     await().until(() -> speaker.plan().assignments().size() == 1);
     assertThat(speaker.plan().version().term()).isEqualTo(51);
     speaker.kit.stop(first);

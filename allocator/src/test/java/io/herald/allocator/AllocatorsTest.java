@@ -16,6 +16,7 @@ import io.herald.model.plan.Plan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.core.ConditionFactory;
@@ -64,7 +65,8 @@ class AllocatorsTest {
                   () -> server.connect(node),
                   status -> STATUSES.put(node, status),
                   new AllocatorHealth(),
-                  TestSpeaker.PROXIES)));
+                  TestSpeaker.PROXIES,
+                  Set::of)));
     }
   }
 

@@ -115,6 +115,7 @@ class ServiceReconcilerTest {
             planner,
             SPEAKERS,
             Set.of(),
+            Set.of(),
             AllocatorState.ALLOCATING,
             true,
             Routers.of(Map.of()),

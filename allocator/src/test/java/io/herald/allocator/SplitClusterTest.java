@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
@@ -43,14 +44,16 @@ class SplitClusterTest {
             () -> server.connect("n1"),
             status -> STATUSES.put("n1", status),
             new AllocatorHealth(),
-            TestSpeaker.PROXIES));
+            TestSpeaker.PROXIES,
+            Set::of));
     soon().until(() -> isActing("n1"));
     right.elect(
         new AllocatorPorts(
             SplitClusterTest::connectAtSecondAttempt,
             status -> STATUSES.put("n2", status),
             new AllocatorHealth(),
-            TestSpeaker.PROXIES));
+            TestSpeaker.PROXIES,
+            Set::of));
   }
 
   @AfterAll

@@ -134,9 +134,10 @@ public final class Scene {
   }
 
   public AllocatorDecisions cluster() {
-    List<String> all = new ArrayList<>(objects);
+    List<String> all = new ArrayList<>();
     all.add(NODE.formatted("n1", labels));
     all.add(NODE.formatted("n2", labels));
+    all.addAll(objects);
     try {
       ClusterSnapshot snapshot =
           new SnapshotReader(NAMESPACE, "config")

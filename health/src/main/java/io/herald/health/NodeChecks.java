@@ -13,6 +13,7 @@ import io.herald.health.liveness.ForwardingResult;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
+import io.herald.model.problem.Problem;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
@@ -79,6 +80,9 @@ public final class NodeChecks {
      * node's own pods or remote pods too.
      */
     void podsProbed(List<PodProbe> probes);
+
+    /** Receives the current {@link ForwardingCheck#problems} at each tick. */
+    void problemsFound(List<Problem> problems);
   }
 
   private final ActorContext<Command> context;
@@ -200,6 +204,7 @@ public final class NodeChecks {
     }
     tickEvery(check.tick(now));
     listener.podsProbed(check.podProbes());
+    listener.problemsFound(check.problems(now));
     Map<String, ForwardingResult> next = check.results(now);
     if (!next.equals(results)) {
       results = next;

@@ -151,6 +151,16 @@ public final class KubernetesConnection implements KubernetesApi {
               "install Herald again, or bind the ClusterRole and the Role herald-speaker to its service account in "
                   + settings.namespace()));
     }
+    watches.stream()
+        .flatMap(watch -> watch.lastingFailures(System.nanoTime()))
+        .forEach(
+            reason ->
+                problems.add(
+                    Problem.error(
+                        ProblemCode.READS_FAILING,
+                        Problem.CLUSTER,
+                        reason,
+                        "check the load and the log of the API server")));
     writeProblem().ifPresent(found -> problems.add(found.on(settings.lease().identity())));
     return problems;
   }

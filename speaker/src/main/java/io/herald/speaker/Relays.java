@@ -8,6 +8,7 @@ import io.herald.health.NodeEvidence;
 import io.herald.health.NodeFailureDetector;
 import io.herald.health.NodeHealthView;
 import io.herald.model.plan.Claim;
+import io.herald.model.problem.Problem;
 import io.herald.model.state.StateDocument.PodProbe;
 import io.herald.speaker.adapters.OwnReport;
 import io.herald.speaker.startup.TakeoverGate;
@@ -66,6 +67,7 @@ final class Relays {
   static final class CheckRelay implements NodeChecks.Listener {
     private final ActorRef<OwnReport.Command> ownReport;
     private volatile List<PodProbe> podProbes = List.of();
+    private volatile List<Problem> problems = List.of();
 
     CheckRelay(ActorRef<OwnReport.Command> ownReport) {
       this.ownReport = ownReport;
@@ -79,6 +81,15 @@ final class Relays {
     @Override
     public void podsProbed(List<PodProbe> probes) {
       podProbes = probes;
+    }
+
+    @Override
+    public void problemsFound(List<Problem> found) {
+      problems = found;
+    }
+
+    List<Problem> problems() {
+      return problems;
     }
 
     List<PodProbe> podProbes() {

@@ -159,6 +159,7 @@ public final class SpeakerGuardian {
         settings,
         speaker.state(),
         speaker.cluster(),
+        speaker.knownSpeakers(),
         components.speakerState,
         components.allocatorHealth,
         components.apiTraffic);
@@ -223,6 +224,7 @@ public final class SpeakerGuardian {
     }
     var results = new CheckRelay(ownReport);
     StateSections.registerPodProbes(speaker.state(), results::podProbes);
+    speaker.state().problems("node checks", results::problems);
     return children.spawn(
         NodeChecks.create(
             node,

@@ -1,6 +1,7 @@
 package io.herald.allocator.explain;
 
 import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.placement.NodeHealth;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.ConfigurationProblem;
@@ -70,8 +71,7 @@ public final class AllocatorProblems {
             .map(configuration -> RoutedInsideSubnet.find(configuration, subnets))
             .orElse(List.of());
     refused =
-        pass.input().speakers().stream()
-            .filter(report -> !report.unreachable())
+        reachableSpeakers()
             .flatMap(report -> report.checks().refused().stream())
             .collect(Collectors.toSet());
   }
@@ -134,6 +134,8 @@ public final class AllocatorProblems {
             pass.snapshot().configuration().stream()
                 .flatMap(known -> known.pools().stream())
                 .flatMap(pool -> ofLeases(pool.network().state())),
+            ofUnservedAddresses(),
+            ofIgnoredReadiness(),
             ofGateways(),
             ofNamespaces().values().stream())
         .flatMap(stream -> stream);
@@ -424,6 +426,60 @@ public final class AllocatorProblems {
   private boolean isOutsideNetworks(IpAddress address) {
     return subnets.stream().noneMatch(subnet -> subnet.contains(address))
         && pass.input().previous().assignment(address).flatMap(Assignment::owner).isPresent();
+  }
+
+  /**
+   * Returns a problem for each address that answers through another node, but not through its
+   * owner. That can last, because an address moves only once for this reason, and a shared one
+   * never does.
+   */
+  private Stream<Problem> ofUnservedAddresses() {
+    List<Problem> problems = new ArrayList<>();
+    for (SpeakerReport report : reachableSpeakers().toList()) {
+      report
+          .checks()
+          .servedElsewhere()
+          .forEach(
+              (address, other) -> {
+                if (pass.placement()
+                    .plan()
+                    .assignment(address)
+                    .filter(planned -> planned.isOwnedBy(report.node()))
+                    .isPresent()) {
+                  problems.add(
+                      Problem.error(
+                          ProblemCode.NOT_FORWARDED,
+                          address.toString(),
+                          "it answers through %s, but not through %s, which announces it"
+                              .formatted(other, report.node()),
+                          "check kube-proxy and the network plugin on %s, or move the address with kubectl herald move"
+                              .formatted(report.node())));
+                }
+              });
+    }
+    return problems.stream();
+  }
+
+  /**
+   * Returns a warning for each node that keeps its addresses only because many other Nodes are not
+   * ready either.
+   */
+  private Stream<Problem> ofIgnoredReadiness() {
+    var health = new NodeHealth(pass.snapshot().nodes());
+    return reachableSpeakers()
+        .flatMap(report -> Stream.ofNullable(pass.snapshot().nodes().get(report.node())))
+        .filter(node -> node.readyUnknown() && !health.isNotReady(node.name()))
+        .map(
+            node ->
+                Problem.warning(
+                    ProblemCode.NODE_CHECK_UNDECIDED,
+                    node.name(),
+                    "its condition Ready is Unknown, but it keeps its addresses, because at least half of the Nodes are in that state",
+                    "check the kubelet and its connection to the API server, and delete the Nodes that are gone for good"));
+  }
+
+  private Stream<SpeakerReport> reachableSpeakers() {
+    return pass.input().speakers().stream().filter(report -> !report.unreachable());
   }
 
   private Stream<Problem> ofGateways() {

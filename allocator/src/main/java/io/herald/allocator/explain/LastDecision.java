@@ -24,6 +24,7 @@ public final class LastDecision {
   private volatile Optional<DecisionPass> pass = Optional.empty();
   private volatile List<ConfigurationProblem> configuration = List.of();
   private volatile List<Problem> nodes = List.of();
+  private volatile List<Problem> pools = List.of();
 
   public void recordPass(Optional<DecisionPass> next) {
     pass = next;
@@ -31,6 +32,11 @@ public final class LastDecision {
 
   public void recordConfiguration(List<ConfigurationProblem> problems) {
     configuration = problems;
+  }
+
+  /** Records the problems of the pools that follow an IPv6 prefix. */
+  public void recordPools(List<Problem> problems) {
+    pools = problems;
   }
 
   public void recordSpeakers(
@@ -61,6 +67,7 @@ public final class LastDecision {
 
   public List<Problem> problems() {
     List<Problem> all = new ArrayList<>(nodes);
+    all.addAll(pools);
     configuration.forEach(problem -> all.add(AllocatorProblems.ofConfiguration(problem)));
     pass.ifPresent(last -> new AllocatorProblems(last).all().forEach(all::add));
     return all;

@@ -21,6 +21,12 @@ final class EarlyPlacements {
   static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
 
   /**
+   * Replaces {@link #JOIN_TIMEOUT} while a speaker that has a pod has not joined, because a server
+   * can take minutes to boot.
+   */
+  static final Duration BOOT_TIMEOUT = Duration.ofMinutes(10);
+
+  /**
    * How long the rebalancing after a cold start goes on without any address moving. After that, the
    * addresses stay where they are. A speaker of a large cluster needs up to a minute to report that
    * connections would survive a move.
@@ -55,16 +61,19 @@ final class EarlyPlacements {
    * Returns the addresses that the next plan may move for balance.
    *
    * @param speakers the nodes whose speakers have reported
+   * @param expected the nodes that have a speaker's pod
    * @param nodes the number of Nodes in Kubernetes
    * @param plan the current plan
    */
-  Set<IpAddress> update(Set<String> speakers, int nodes, Plan plan, long nanos) {
+  Set<IpAddress> update(
+      Set<String> speakers, Set<String> expected, int nodes, Plan plan, long nanos) {
     if (phase == Phase.JOINING) {
       if (seen.addAll(speakers)) {
         recordOwners(plan);
         changedAt = nanos;
       }
-      if (seen.size() >= nodes || nanos - changedAt >= JOIN_TIMEOUT.toNanos()) {
+      Duration timeout = seen.containsAll(expected) ? JOIN_TIMEOUT : BOOT_TIMEOUT;
+      if (seen.size() >= nodes || nanos - changedAt >= timeout.toNanos()) {
         phase = Phase.MOVING;
         changedAt = nanos;
         inherited = Plan.EMPTY;

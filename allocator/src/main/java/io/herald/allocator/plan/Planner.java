@@ -136,9 +136,10 @@ public final class Planner {
   }
 
   /** Returns the addresses that may move for balance, because they were placed in a cold start. */
-  public Set<IpAddress> placedEarly(Collection<SpeakerReport> speakers, int nodes, long nanos) {
+  public Set<IpAddress> placedEarly(
+      Collection<SpeakerReport> speakers, Set<String> expected, int nodes, long nanos) {
     Set<String> names = speakers.stream().map(SpeakerReport::node).collect(Collectors.toSet());
-    return early.update(names, nodes, plan, nanos);
+    return early.update(names, expected, nodes, plan, nanos);
   }
 
   /** Returns whether no allocator has made a plan in this cluster yet. */

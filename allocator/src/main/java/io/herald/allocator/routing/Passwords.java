@@ -7,6 +7,7 @@ import io.herald.model.routing.Neighbors;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +18,13 @@ import java.util.Set;
  * established session stays up. Not thread-safe.
  */
 final class Passwords {
+  /**
+   * The number of unanswered reads after which a Secret counts as unreadable. No route is published
+   * until then.
+   */
+  private static final int MAX_UNANSWERED = 3;
+
+  private final Map<String, Integer> unanswered = new HashMap<>();
 
   private final Map<String, String> passwordsBySecret = new HashMap<>();
 
@@ -73,13 +81,19 @@ final class Passwords {
       return problems.remove(secret) != null
           | !password.equals(passwordsBySecret.put(secret, password));
     }
+    if (answer.problem().isEmpty()
+        && !wereRead(List.of(secret))
+        && unanswered.merge(secret, 1, Integer::sum) >= MAX_UNANSWERED) {
+      problems.put(secret, "the API server does not answer requests for Secret \"" + secret + "\"");
+      return true;
+    }
     return !answer.problem().isEmpty()
         && !answer.problem().equals(problems.put(secret, answer.problem()));
   }
 
   /**
    * Returns whether the API server has answered a read of each of these Secrets, with either a
-   * password or an error.
+   * password or an error, or has left {@link #MAX_UNANSWERED} reads unanswered.
    */
   boolean wereRead(Collection<String> secrets) {
     return secrets.stream()

@@ -24,6 +24,7 @@ class ColdStartTest {
 
   private final Site site = Site.with(NODES.toArray(String[]::new));
   private Planner planner = planner(true);
+  private Set<String> expected = Set.of();
   private long seconds;
 
   private Planner planner(boolean coldStart) {
@@ -35,7 +36,8 @@ class ColdStartTest {
     seconds += wait;
     long nanos = Duration.ofSeconds(seconds).toNanos();
     site.placedEarly.clear();
-    site.placedEarly.addAll(planner.placedEarly(site.speakers.values(), site.nodes.size(), nanos));
+    site.placedEarly.addAll(
+        planner.placedEarly(site.speakers.values(), expected, site.nodes.size(), nanos));
     planner.place(site.input(), List.of(), nanos);
     site.plan = planner.plan();
     return site.load();
@@ -124,5 +126,19 @@ class ColdStartTest {
     startFirst();
     start("b", "c", "d");
     assertThat(loadAfter(5)).as(what).isEqualTo(Map.of("a", 4L));
+  }
+
+  @Test
+  void serversThatBootSlowly_areAwaited_butADeadOneOnlyForTenMinutes() {
+    expected = Set.copyOf(NODES);
+    site.services(6);
+    startFirst();
+    loadAfter(70);
+    loadAfter(200);
+    start("b", "c");
+    loadAfter(1);
+
+    assertThat(loadAfter(599)).isEqualTo(Map.of("a", 6L));
+    assertThat(loadAfter(1)).isEqualTo(Map.of("a", 2L, "b", 2L, "c", 2L));
   }
 }

@@ -96,4 +96,16 @@ class PasswordsTest {
     return new Neighbors(
         List.of(new Neighbors.PeerOfNodes(peer, new TreeSet<>(Set.of("a")))), List.of(), "");
   }
+
+  @Test
+  void secretThatIsNeverAnswered_isReported_andStopsHoldingUpTheRoutes() {
+    passwords.remember(told(PEER.withPassword("old")));
+
+    assertThat(
+            Stream.generate(() -> passwords.update("login", PasswordAnswer.NO_RESPONSE)).limit(4))
+        .containsExactly(false, false, true, false);
+    assertThat(passwords.wereRead(Set.of("login"))).isTrue();
+    assertThat(passwords.problem(PEER)).get().asString().contains("does not answer");
+    assertThat(used()).isEqualTo(password("old"));
+  }
 }

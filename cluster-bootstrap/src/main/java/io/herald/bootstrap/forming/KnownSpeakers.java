@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * The addresses of all speakers that this process has seen, which discovery falls back on while the
@@ -58,6 +59,14 @@ public final class KnownSpeakers {
    */
   public synchronized PodList podsListedSince(Duration since) {
     return lastListed.compareTo(since) >= 0 ? pods : PodList.EMPTY;
+  }
+
+  /** Returns the nodes that had a speaker's pod in the API server's latest list. */
+  public synchronized Set<String> nodesWithPods() {
+    return pods.pods().stream()
+        .map(PodList.Pod::node)
+        .filter(node -> !node.isEmpty())
+        .collect(Collectors.toSet());
   }
 
   public void add(Collection<String> seen) {

@@ -67,10 +67,15 @@ class ServiceMistakesTest {
 
   /** Returns the decisions of a cluster in which these nodes have FRR. */
   private static DecisionPass pass(String objects, Set<String> routers, List<ProbeTarget> refused) {
-    var facts = new Scene().speakers().with(objects).cluster().facts();
-    var checks =
+    return pass(
+        objects,
+        routers,
         new CheckReport(
-            CheckReport.Result.WORKS, CheckReport.KubeProxy.HEALTHY, Map.of(), List.of(), refused);
+            CheckReport.Result.WORKS, CheckReport.KubeProxy.HEALTHY, Map.of(), List.of(), refused));
+  }
+
+  private static DecisionPass pass(String objects, Set<String> routers, CheckReport checks) {
+    var facts = new Scene().speakers().with(objects).cluster().facts();
     return new AllocatorDecisions(
             new AllocatorDecisions.Facts(
                 facts.snapshot(),
@@ -236,5 +241,33 @@ class ServiceMistakesTest {
 
   private static Tree tree(String yaml) throws DocumentException {
     return Tree.of(DocumentReader.read("test", yaml).get(0).content());
+  }
+
+  @Test
+  void addressThatStaysOnANodeWhichDoesNotForwardIt_isReportedForItsOwnerOnly() {
+    var checks =
+        new CheckReport(
+            CheckReport.Result.WORKS,
+            CheckReport.KubeProxy.HEALTHY,
+            Map.of(IpAddress.parse("192.168.1.210"), "other"),
+            List.of());
+
+    assertThat(problems(pass(HEALTHY, Set.of(), checks)))
+        .singleElement()
+        .asString()
+        .startsWith("NotForwarded: it answers through other, but not through n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True, 0", "Unknown, 1"})
+  void readyConditionThatIsIgnoredBecauseOfAnotherNode_isReported(String ofOther, int warnings) {
+    String node =
+        "---\n{apiVersion: v1, kind: Node, metadata: {name: %s}, status: {conditions: [{type: Ready, status: '%s'}]}}\n";
+
+    assertThat(
+            problems(
+                pass(HEALTHY + node.formatted("n1", "Unknown") + node.formatted("old", ofOther))))
+        .filteredOn(problem -> problem.startsWith("NodeCheckUndecided"))
+        .hasSize(warnings);
   }
 }

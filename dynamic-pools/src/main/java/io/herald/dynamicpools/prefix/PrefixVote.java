@@ -23,19 +23,36 @@ public final class PrefixVote {
    */
   public static Optional<Cidr> choose(
       Optional<Cidr> current, Cidr within, List<List<ObservedPrefix>> nodes) {
-    List<Cidr> votes =
-        nodes.stream()
-            .map(
-                all ->
-                    all.stream()
-                        .filter(observed -> within.contains(observed.prefix().address()))
-                        .toList())
-            .flatMap(seen -> successor(current, withoutStrays(seen)).stream())
-            .toList();
+    List<Cidr> votes = votes(current, within, nodes);
     return votes.stream()
         .filter(prefix -> 2 * Collections.frequency(votes, prefix) > nodes.size())
         .findFirst()
         .or(() -> current);
+  }
+
+  /**
+   * Returns a new prefix that some nodes vote for, if no node observes the one that {@link #choose}
+   * has returned.
+   */
+  public static Optional<Cidr> withoutMajority(
+      Cidr chosen, Cidr within, List<List<ObservedPrefix>> nodes) {
+    return nodes.stream()
+            .flatMap(List::stream)
+            .anyMatch(observed -> observed.prefix().equals(chosen))
+        ? Optional.empty()
+        : votes(Optional.of(chosen), within, nodes).stream().findFirst();
+  }
+
+  private static List<Cidr> votes(
+      Optional<Cidr> current, Cidr within, List<List<ObservedPrefix>> nodes) {
+    return nodes.stream()
+        .map(
+            all ->
+                all.stream()
+                    .filter(observed -> within.contains(observed.prefix().address()))
+                    .toList())
+        .flatMap(seen -> successor(current, withoutStrays(seen)).stream())
+        .toList();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.herald.dynamicpools.tracking;
 
+import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.dynamicpools.prefix.PrefixVote;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.Configuration;
@@ -9,9 +10,12 @@ import io.herald.model.config.PoolNetwork;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +42,8 @@ public final class PoolTracker {
    */
   private boolean couldAllocateInLastPass;
 
+  private final List<Problem> problems = new ArrayList<>();
+
   /**
    * Updates each pool's DHCP leases and IPv6 prefix from the speakers' reports. Call it before each
    * allocation pass.
@@ -56,20 +62,39 @@ public final class PoolTracker {
           .update(pool, PoolRanges.fixed(all), snapshot, facts, recover || isNew);
     }
     List<AddressPool> following = retain(prefixes, all, IpFamily.IPV6);
+    problems.clear();
     for (AddressPool pool : following) {
       PoolNetwork.Prefix spec = pool.network().prefix().orElseThrow();
       Optional<Cidr> known =
           Optional.ofNullable(recover ? null : prefixes.get(pool.name()))
               .or(() -> recoverPrefix(pool, spec, facts));
-      PrefixVote.choose(
-              known, spec.within(), mayAllocate ? facts.observedPrefixes(spec.link()) : List.of())
-          .ifPresent(prefix -> prefixes.put(pool.name(), prefix));
+      List<List<ObservedPrefix>> observed =
+          mayAllocate ? facts.observedPrefixes(spec.link()) : List.of();
+      Optional<Cidr> chosen = PrefixVote.choose(known, spec.within(), observed);
+      chosen.ifPresent(prefix -> prefixes.put(pool.name(), prefix));
+      chosen
+          .flatMap(prefix -> PrefixVote.withoutMajority(prefix, spec.within(), observed))
+          .ifPresent(newer -> problems.add(outdatedPrefix(pool, newer)));
     }
     prefixLinks =
         following.stream()
             .map(pool -> pool.network().prefix().orElseThrow().link())
             .distinct()
             .toList();
+  }
+
+  /** Returns the problems that the last call of {@link #update} has found. */
+  public List<Problem> problems() {
+    return List.copyOf(problems);
+  }
+
+  private static Problem outdatedPrefix(AddressPool pool, Cidr newer) {
+    return Problem.error(
+        ProblemCode.PREFIX_OUTDATED,
+        "IPAddressPool " + pool.name(),
+        "it keeps a prefix that is no longer advertised, because at most half of the speakers see the new prefix "
+            + newer,
+        "let the other nodes accept router advertisements");
   }
 
   /**

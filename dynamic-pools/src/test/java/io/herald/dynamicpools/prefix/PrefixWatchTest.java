@@ -75,6 +75,8 @@ class PrefixWatchTest {
 
     assertThat(PrefixVote.choose(Optional.of(prefix('a')), Cidr.parse(within), nodes))
         .contains(prefix(chosen));
+    assertThat(PrefixVote.withoutMajority(prefix(chosen), Cidr.parse(within), nodes))
+        .isEqualTo(seeing <= blind ? Optional.of(prefix('b')) : Optional.empty());
   }
 
   private void run(String phase) {

@@ -4,12 +4,15 @@ import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
 import io.herald.health.liveness.ForwardingResult;
 import io.herald.model.noderules.ClientAnswer;
+import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.DataPlane;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.state.StateDocument.PodProbe;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +48,7 @@ public final class ForwardingCheck {
 
   private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
   private boolean kubeProxyMissed;
+  private boolean kubeProxyWasHealthy;
   private DataPlane dataPlane = DataPlane.KUBE_PROXY;
   private Optional<Long> kubeProxyRanAt = Optional.empty();
 
@@ -106,6 +110,7 @@ public final class ForwardingCheck {
       kubeProxy = healthy ? KubeProxy.HEALTHY : KubeProxy.DOWN;
     }
     kubeProxyMissed = !healthy;
+    kubeProxyWasHealthy |= healthy;
   }
 
   /** Sends the probes that are due, and returns the time until the next tick. */
@@ -157,5 +162,33 @@ public final class ForwardingCheck {
    */
   public List<PodProbe> podProbes() {
     return findings.podProbes();
+  }
+
+  /**
+   * Returns the faults of this node to which Herald does not react, because no other node is known
+   * to do better.
+   */
+  public List<Problem> problems(long now) {
+    List<Problem> problems = new ArrayList<>();
+    if (verdict.isUndecided(now)) {
+      problems.add(
+          Problem.warning(
+              ProblemCode.NODE_CHECK_UNDECIDED,
+              topology.self(),
+              "the Service default/kubernetes has stopped answering through this node, but the node keeps its addresses, because no other node is known to work",
+              "check the API server, and kube-proxy and the firewall on this node; if only this node is broken, run kubectl herald drain"));
+    }
+    if (kubeProxyWasHealthy
+        && kubeProxy == KubeProxy.DOWN
+        && topology.reports().values().stream()
+            .noneMatch(report -> report.checks().kubeProxy() == KubeProxy.HEALTHY)) {
+      problems.add(
+          Problem.degraded(
+              ProblemCode.KUBE_PROXY_DOWN,
+              topology.self(),
+              "its kube-proxy is no longer healthy, and neither is any other node's, so new Services and pods get no traffic",
+              "read the logs of kube-proxy; if you have removed it on purpose, restart the speakers"));
+    }
+    return problems;
   }
 }

@@ -225,6 +225,21 @@ final class OwnVerdict {
         .toList();
   }
 
+  /**
+   * Returns whether the API server's Service stopped answering through this node more than {@link
+   * #FILTER_DELAY} ago, and there is still no verdict, because no other node proves that the
+   * Service itself works.
+   */
+  boolean isUndecided(long now) {
+    return unanimousSince.keySet().stream()
+        .filter(
+            subject ->
+                probedSince.containsKey(subject)
+                    && !verdicts.containsKey(subject)
+                    && !isOverruled(subject))
+        .anyMatch(subject -> now - unanimousSince.get(subject) > FILTER_DELAY.toNanos());
+  }
+
   private Optional<String> reference(Subject subject, long since, long now) {
     return regressions.get(subject).stream()
         .flatMap(path -> path.reference().stream())

@@ -12,6 +12,7 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
 import io.herald.model.snapshot.NodeFailure;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -688,5 +690,36 @@ class ForwardingCheckTest {
       assertThat(lan.run(40).everMoved).containsExactly(other);
       assertThat(lan.everFailed).isEmpty();
     }
+  }
+
+  @Test
+  void brokenNode_besideOneWithADeadPort_getsNoVerdict_andSaysSo() {
+    SimulatedLan lan = SimulatedLan.settled(3);
+    lan.network =
+        (from, via, address) -> Optional.of(via).filter(node -> !(from + via).contains("n2"));
+    assertThat(lan.run(150).problems("n2")).as("it has a verdict").isEmpty();
+
+    lan.network =
+        (from, via, address) ->
+            Optional.of(via).filter(node -> !(from + via).contains("n2") && !via.equals("n1"));
+    assertThat(lan.run(100).problems("n1")).isEmpty();
+    assertThat(lan.run(30).problems("n1")).containsExactly("NodeCheckUndecided");
+
+    lan.network = HEALTHY;
+    assertThat(lan.run(10).problems("n1")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HEALTHY NONE NONE, 1", "NONE NONE NONE, 0", "HEALTHY NONE NONE HEALTHY, 0"})
+  void lastKubeProxy_isReportedAsDown_onlyIfItHasBeenHealthy(String answers, int problems) {
+    Topology alone = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
+    ForwardingCheck check = new ForwardingCheck(alone, syn -> {}, syn -> {}, List::of, 0, 0);
+
+    Stream.of(answers.split(" ", -1))
+        .forEach(answer -> check.kubeProxyChecked(ProxyAnswer.valueOf(answer), 0));
+
+    assertThat(check.problems(0))
+        .hasSize(problems)
+        .allMatch(problem -> problem.is(ProblemCode.KUBE_PROXY_DOWN));
   }
 }

@@ -19,6 +19,7 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.problem.Problem;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
@@ -314,5 +315,9 @@ final class SimulatedLan {
     sent = 0;
     run(seconds);
     return (double) sent / seconds;
+  }
+
+  List<String> problems(String node) {
+    return speakers.get(node).check.problems(now).stream().map(Problem::code).toList();
   }
 }

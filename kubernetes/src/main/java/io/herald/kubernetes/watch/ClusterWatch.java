@@ -150,6 +150,13 @@ public final class ClusterWatch implements AutoCloseable {
         .collect(Collectors.joining("; "));
   }
 
+  /** Returns the reasons why the cached objects have been out of date for a long time. */
+  public Stream<String> lastingFailures(long now) {
+    return Stream.concat(
+        services.lastingFailure(now).stream(),
+        watches.stream().flatMap(watch -> watch.lastingFailure(now).stream()));
+  }
+
   public Stream<String> forbiddenKinds() {
     return watches.stream().flatMap(watch -> watch.forbiddenKind().stream());
   }

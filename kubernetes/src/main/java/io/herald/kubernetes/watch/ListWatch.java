@@ -63,6 +63,7 @@ public final class ListWatch<T> implements AutoCloseable {
   private final Kind<T> kind;
   private final Sink<T> sink;
   private final WatchSettings settings;
+  private final FailureStreak streak = new FailureStreak();
   private final BackOff backOff;
   private final Loop loop;
   private final Semaphore wake = new Semaphore(0);
@@ -159,6 +160,7 @@ public final class ListWatch<T> implements AutoCloseable {
     Optional<ApiProblem> end = Optional.empty();
     try (EventStream events = connection.watch(call, kind.selection())) {
       answered = true;
+      streak.end();
       progress.markIdle();
       for (var event = events.next();
           end.isEmpty() && event.isPresent();
@@ -250,6 +252,7 @@ public final class ListWatch<T> implements AutoCloseable {
         version = null;
         if (kind.optional()) {
           sink.absent();
+          streak.end();
           wait = settings.absentKindInterval();
         } else {
           logFailure(problem);
@@ -271,6 +274,7 @@ public final class ListWatch<T> implements AutoCloseable {
             + (problem.kind() == ApiProblem.Kind.FORBIDDEN
                 ? "; grant list and watch on " + kind.name() + " to Herald's service account"
                 : "");
+    streak.recordFailure("cannot watch " + kind.name() + ": " + reason, System.nanoTime());
     if (!reason.equals(lastFailure)) {
       lastFailure = reason;
       log.atLevel(problem.isTransient() ? Level.WARN : Level.ERROR)
@@ -327,6 +331,13 @@ public final class ListWatch<T> implements AutoCloseable {
   /** Returns the name of the kind if the permission to read it is missing. */
   Optional<String> forbiddenKind() {
     return Optional.of(kind.name()).filter(unused -> forbidden);
+  }
+
+  /**
+   * Returns why the server has refused this watch for a long time, unless a permission is missing.
+   */
+  Optional<String> lastingFailure(long now) {
+    return streak.lasting(now).filter(unused -> !forbidden);
   }
 
   String lastFailure() {

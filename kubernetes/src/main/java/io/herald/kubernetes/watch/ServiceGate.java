@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -81,6 +82,7 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
   private final Check check;
   private final Map<ServiceKey, Stored<ServiceKey, Service>> waiting = new HashMap<>();
   private final Loop loop = new Loop("herald-services", this::round);
+  private final FailureStreak streak = new FailureStreak();
   private final BackOff failures = new BackOff(Duration.ofMillis(50), Duration.ofSeconds(2));
   private final BackOff delays = new BackOff(Duration.ofMillis(2), MAX_RECHECK_DELAY);
 
@@ -176,10 +178,13 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
       if (check.isUpToDate(
           batch.keySet().stream().map(ServiceKey::namespace).collect(Collectors.toSet()))) {
         release(batch.values());
+        streak.end();
         delays.reset();
         long took = System.nanoTime() - begun;
         pause = Duration.ofNanos(Math.min(PAUSE_FACTOR * took, MAX_PAUSE.toNanos()));
       } else {
+        streak.recordFailure(
+            "new Services wait, because the watch of the pools or namespaces lags behind", begun);
         pause = delays.next();
       }
       failures.reset();
@@ -189,6 +194,8 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
           .addKeyValue("services", batch.size())
           .addKeyValue("problem", problem.message())
           .log("cannot check for the latest configuration; new Services are delayed");
+      streak.recordFailure(
+          "new Services wait, because the pools cannot be read: " + problem.message(), begun);
       Duration wait = failures.next();
       pause = problem.retryAfter().filter(asked -> asked.compareTo(wait) > 0).orElse(wait);
     }
@@ -199,6 +206,7 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
   private synchronized Map<ServiceKey, Stored<ServiceKey, Service>> await()
       throws InterruptedException {
     while (waiting.isEmpty()) {
+      streak.end();
       wait();
     }
     return Map.copyOf(waiting);
@@ -220,6 +228,11 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
    */
   String problem() {
     return loop.problem(STALL_TIMEOUT);
+  }
+
+  /** Returns why Services have been waiting for a long time, if they have. */
+  Optional<String> lastingFailure(long now) {
+    return streak.lasting(now);
   }
 
   @Override

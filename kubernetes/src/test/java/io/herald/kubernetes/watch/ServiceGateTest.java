@@ -1,11 +1,14 @@
 package io.herald.kubernetes.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.herald.kubernetes.Objects;
 import io.herald.model.snapshot.Service;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +90,26 @@ class ServiceGateTest {
         seen = store.take().services().size();
       }
       assertThat(seen).isEqualTo(1000);
+    }
+  }
+
+  @Test
+  void checkThatKeepsFailing_isReportedAfterAMinute_untilItSucceeds() {
+    var upToDate = new AtomicBoolean();
+    long begun = System.nanoTime();
+    long later = begun + Duration.ofHours(1).toNanos();
+    try (ServiceGate services =
+        new ServiceGate(new ClusterStore(false).services, namespaces -> upToDate.get())) {
+      services.put(
+          Kind.SERVICES
+              .read()
+              .apply(JsonParser.parseString(Objects.service("s")).getAsJsonObject()));
+      services.start();
+
+      await().until(() -> services.lastingFailure(later).isPresent());
+      assertThat(services.lastingFailure(begun + Duration.ofSeconds(59).toNanos())).isEmpty();
+      upToDate.set(true);
+      await().until(() -> services.lastingFailure(later).isEmpty());
     }
   }
 }

@@ -10,6 +10,7 @@ import io.herald.allocator.AllocatorRelay;
 import io.herald.allocator.AllocatorSettings;
 import io.herald.allocator.Elector;
 import io.herald.allocator.spread.SpreadSettings;
+import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.health.probe.KubeProxyClient;
@@ -55,6 +56,7 @@ public final class AllocatorWiring {
       Settings settings,
       StateRegistry state,
       ClusterView cluster,
+      KnownSpeakers known,
       SpeakerState speakerState,
       AllocatorHealth health,
       ApiTraffic traffic) {
@@ -77,7 +79,8 @@ public final class AllocatorWiring {
                     () -> open(kubernetes, traffic),
                     speakerState::allocator,
                     health,
-                    new KubeProxyClient()::serves),
+                    new KubeProxyClient()::serves,
+                    known::nodesWithPods),
                 cluster::allocators),
             "elector");
     context.watch(elector);
