@@ -238,7 +238,7 @@ final class AddressTable {
             "%s cannot be shared".formatted(MetalLbFormat.quoted(address)),
             "%s has more than %d ports, too many to compare, or its namespace is over budget"
                 .formatted(whose, ServicePort.MAX_PORTS),
-            "list fewer ports in its spec.ports, or ask for another address"));
+            "list fewer ports in its spec.ports, delete objects in its namespace, or ask for another address"));
   }
 
   /** Records that the Service uses the address and these ports, without checking for conflicts. */

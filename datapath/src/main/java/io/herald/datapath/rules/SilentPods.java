@@ -276,9 +276,12 @@ public final class SilentPods {
    */
   public Set<Destination> evaluate(long now) {
     examined.values().forEach(port -> forgetOldResults(port, now));
+    // A recovered port is kept for its SkipDelay, unless other ports need the space.
     examined
         .values()
-        .removeIf(port -> port.histories.isEmpty() && port.delay.recentRecoveries(now) == 0);
+        .removeIf(
+            port ->
+                port.histories.isEmpty() && (isFull() || port.delay.recentRecoveries(now) == 0));
     Set<Destination> skipped = new HashSet<>();
     for (ExaminedPort port : examined.values()) {
       confirm(port, now);
@@ -299,6 +302,7 @@ public final class SilentPods {
         ? now - port.suspectedAt >= CLIENT_EVIDENCE.multipliedBy(2).toNanos()
         : now - port.probedAt >= RESULT_LIFETIME.toNanos()) {
       port.histories.clear();
+      port.silentSince.clear();
     }
   }
 
@@ -323,8 +327,8 @@ public final class SilentPods {
           .forEach(pod -> port.confirmed.putIfAbsent(pod, now));
     } else if (!port.confirmed.isEmpty()
         && port.pods.values().stream().allMatch(pod -> port.history(pod).hasFailed())) {
-      // The unresponsive pods get clients again only if every other pod has failed too. After a
-      // scale-down, the remaining pods may merely not have been probed yet.
+      // No pod answers steadily. Stop skipping only if every pod has missed a SYN or refuses
+      // connections, because after a scale-down the remaining pods may not have been probed yet.
       port.confirmed.clear();
     }
   }

@@ -160,7 +160,6 @@ public final class ListWatch<T> implements AutoCloseable {
     Optional<ApiProblem> end = Optional.empty();
     try (EventStream events = connection.watch(call, kind.selection())) {
       answered = true;
-      streak.end();
       progress.markIdle();
       for (var event = events.next();
           end.isEmpty() && event.isPresent();
@@ -176,6 +175,7 @@ public final class ListWatch<T> implements AutoCloseable {
       useful |= answered && System.nanoTime() - start >= MIN_WATCH_DURATION.toNanos();
       if (useful) {
         resetFailures();
+        streak.end();
       }
     }
     if (end.isPresent()) {
@@ -337,7 +337,8 @@ public final class ListWatch<T> implements AutoCloseable {
    * Returns why the server has refused this watch for a long time, unless a permission is missing.
    */
   Optional<String> lastingFailure(long now) {
-    return streak.lasting(now).filter(unused -> !forbidden);
+    boolean watching = running != null && answered;
+    return streak.lasting(now).filter(unused -> !forbidden && !watching);
   }
 
   String lastFailure() {
