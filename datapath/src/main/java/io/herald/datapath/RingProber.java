@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out to which other nodes this node can pass the packets of a layer 2 address that has
  * moved. The nodes of one network segment form a {@link Ring}. The prober sends a round of probes
- * to them once per {@link #INTERVAL}, and a {@link RingVerifier} for each ring evaluates which
- * probes came back.
+ * to them at most once per {@link #INTERVAL}, and a {@link RingVerifier} for each ring evaluates
+ * which probes came back.
  *
  * <p>The results are read by netlink, because starting {@code nft} that often would cost an idle
  * speaker too much CPU time. Not thread-safe.

@@ -39,9 +39,9 @@ public final class TrustSetup extends Setup {
   }
 
   /**
-   * Returns the members that Akka lists as unreachable, except those whose UDP heartbeats overrule
-   * that. Call this method regularly, also while all members are reachable, because it tracks the
-   * age of each mark.
+   * Returns the members that Akka lists as unreachable, except those whose UDP heartbeats arrive
+   * during the grace period after a partition. Call this method regularly, also while all members
+   * are reachable, because it tracks how long each member has been listed.
    */
   public Set<Member> unreachable(CurrentClusterState state) {
     Set<Member> marked = state.getUnreachable();

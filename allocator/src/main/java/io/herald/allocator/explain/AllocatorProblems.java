@@ -430,8 +430,8 @@ public final class AllocatorProblems {
 
   /**
    * Returns a problem for each address that answers through another node, but not through its
-   * owner. That can last, because an address moves only once for this reason, and a shared one
-   * never does.
+   * owner. The problem can persist, because Herald moves an address only once after a forwarding
+   * failure, and not at all if Services share it.
    */
   private Stream<Problem> ofUnservedAddresses() {
     List<Problem> problems = new ArrayList<>();

@@ -19,8 +19,8 @@ import java.util.Set;
  */
 final class Passwords {
   /**
-   * The number of unanswered reads after which a Secret counts as unreadable. No route is published
-   * until then.
+   * The number of unanswered reads after which a Secret counts as unreadable. Routes are held back
+   * until each Secret has been read or has reached this limit.
    */
   private static final int MAX_UNANSWERED = 3;
 

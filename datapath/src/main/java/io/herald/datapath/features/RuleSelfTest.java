@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests the kernel features that a speaker first uses when a node or a pod fails, so that operators
- * learn of a missing module before then. The test runs at the start, and is repeated until it
- * passes. Thread-safe.
+ * Tests the kernel features that a speaker does not need until a node or a pod fails, so that
+ * operators learn of a missing module before then. The test runs at the start, and is repeated
+ * until it passes. Thread-safe.
  */
 public final class RuleSelfTest implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RuleSelfTest.class);

@@ -31,8 +31,8 @@ public final class PrefixVote {
   }
 
   /**
-   * Returns a new prefix that some nodes vote for, if no node observes the one that {@link #choose}
-   * has returned.
+   * Detects that no node observes the chosen prefix any more, and then returns a prefix that has
+   * votes but no majority. The result is only reported.
    */
   public static Optional<Cidr> withoutMajority(
       Cidr chosen, Cidr within, List<List<ObservedPrefix>> nodes) {

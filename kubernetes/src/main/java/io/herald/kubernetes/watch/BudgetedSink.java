@@ -32,8 +32,8 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
   private static final Duration MAX_LIST_INTERVAL = Duration.ofMinutes(5);
 
   /**
-   * After this time, any change causes a list. A namespace can also fit again because others have
-   * shrunk, or because an object that is not cached has.
+   * This long after the last list, any change causes a new one. That finds space that other
+   * namespaces have freed, and uncached objects that have become smaller.
    */
   private static final Duration FALLBACK_INTERVAL = Duration.ofMinutes(10);
 

@@ -106,7 +106,8 @@ public final class HeartbeatTrust {
   }
 
   /**
-   * Forgets the marks of all other members, so that a later mark gets a grace period of its own.
+   * Forgets the unreachable marks of the members that are not in {@code marked}, so that a later
+   * mark gets a grace period of its own.
    */
   public void retainMarks(Set<IpAddress> marked) {
     markedAt.keySet().retainAll(marked);

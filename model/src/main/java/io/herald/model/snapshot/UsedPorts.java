@@ -10,7 +10,8 @@ import java.util.Set;
  */
 public record UsedPorts(List<ServicePort> known, boolean complete) {
   /**
-   * Returns whether {@code other} has no further known port, and is complete if these ports are.
+   * Returns whether these ports include all known ports of {@code other}. A complete list never
+   * covers an incomplete one.
    */
   public boolean covers(UsedPorts other) {
     return Set.copyOf(known).containsAll(other.known) && (other.complete || !complete);

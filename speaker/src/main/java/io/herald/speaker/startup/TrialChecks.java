@@ -40,9 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the parts of a speaker that an update can break although the speaker is ready: FRR and its
- * sessions, Herald's nftables rules, and the allocator's access to the API server. The results for
- * other speakers use only data that earlier releases also report, because those speakers may not be
- * updated yet. Not thread-safe.
+ * sessions, Herald's nftables rules, and the allocator's access to the API server. Other speakers
+ * may run an earlier release, so a part that they do not report counts as unknown. Not thread-safe.
  */
 final class TrialChecks {
   private static final Logger log = LoggerFactory.getLogger(TrialChecks.class);
