@@ -281,4 +281,40 @@ class AdditionalAddressesTest {
     assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.2");
     assertThat(api.published()).anyMatch(said -> said.contains("names 3 addresses of one family"));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.2 10.0.0.3, 10.0.0.3, 10.0.0.3",
+    "10.0.0.2 10.0.0.3, '', 10.0.0.2",
+    "10.9.0.1 10.0.0.3, '', 10.0.0.3",
+    "fd00::2 10.0.0.3 10.0.0.4, '', 10.0.0.3"
+  })
+  void numberRemoved_theRequestedAddressStays_orElseTheFirstUsableOne(
+      String status, String requested, String kept) {
+    api.pools(pool("lan", "10.0.0.1-10.0.0.6", "fd00::1-fd00::6"));
+
+    api.apply(service("s").loadBalancerIp(requested).assigned("lan", status.split(" ")))
+        .reconcile();
+
+    assertThat(api.status("s")).containsExactly(kept);
+    assertThat(api.published()).noneMatch(event -> event.startsWith("IPAllocated"));
+  }
+
+  @Test
+  void largestNumber_isGranted_withAnEventForEachAddress() {
+    api.pools(pool("lan", "10.0.0.0/24")).apply(wanting("s", 16)).reconcile();
+
+    assertThat(api.status("s")).hasSize(16);
+    assertThat(api.published()).hasSize(16).allMatch(event -> event.startsWith("IPAllocated"));
+  }
+
+  @Test
+  void namedAddress_thatOlderSpeakersCannotHandle_isReported() {
+    settings(MultiAddressGate.REMOVE);
+
+    api.apply(naming("s", 2, "10.0.0.2,10.0.0.3")).reconcile();
+
+    assertThat(api.status("s")).containsExactly("10.0.0.2");
+    assertThat(api.warnings.unmetRequests().toString()).contains("does not assign 10.0.0.3 yet");
+  }
 }

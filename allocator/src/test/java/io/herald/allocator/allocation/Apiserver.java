@@ -48,6 +48,9 @@ final class Apiserver {
   Map<ServiceKey, String> unassigned = Map.of();
   Map<String, Set<ServiceKey>> waitingForLeases = Map.of();
   Set<IpAddress> awaited = Set.of();
+  Map<ServiceKey, Unassigned> reasons = Map.of();
+  Map<ServiceKey, String> foreignRefused = Map.of();
+  AllocationWarnings warnings = AllocationWarnings.NONE;
 
   /** The time of the passes. Without one, conflicts are resolved at once. */
   OptionalLong nanos = OptionalLong.empty();
@@ -119,6 +122,9 @@ final class Apiserver {
     AllocationResult result = Allocation.reconcile(snapshot, state, settings, nanos);
     awaited = result.awaitedAddresses();
     state = result.state();
+    reasons = result.unassigned();
+    foreignRefused = result.foreignRefused();
+    warnings = result.warnings();
     events.addAll(result.events());
     held = result.addressesByService();
     announced = result.announced();

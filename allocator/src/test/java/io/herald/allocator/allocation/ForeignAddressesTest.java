@@ -12,15 +12,18 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests addresses that a Service got from another source and wants announced. */
 class ForeignAddressesTest {
@@ -199,5 +202,29 @@ class ForeignAddressesTest {
             Map.of(IpAddress.parse("10.0.0.4"), new Occupant(Optional.empty(), Optional.of("n2"))));
     api.apply(clusterIp("s").externalIps("10.0.0.4")).reconcile();
     assertThat(api.announced("s")).containsExactly("10.0.0.4");
+  }
+
+  @Test
+  void addressOfAnotherClass_cannotBeTakenAsAnExternalIp() {
+    api.apply(gateway("owner", "10.0.0.1"), clusterIp("s").externalIps("10.0.0.1", "192.0.2.1"))
+        .reconcile();
+
+    assertThat(api.announced).isEmpty();
+    assertThat(api.foreignRefused.get(api.get("s").key()))
+        .contains("not announce 10.0.0.1", "not announce 192.0.2.1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void externalIpsBeyondTheLimit_areReported(int excess) {
+    String[] addresses =
+        IntStream.rangeClosed(1, Service.MAX_EXTERNAL_IPS + excess)
+            .mapToObj(i -> "10.0.0." + i)
+            .toArray(String[]::new);
+
+    api.pools(pool("lan", "10.0.0.0/24")).apply(clusterIp("s").externalIps(addresses)).reconcile();
+
+    assertThat(api.announced("s")).hasSize(Service.MAX_EXTERNAL_IPS);
+    assertThat(api.foreignRefused).hasSize(excess);
   }
 }

@@ -403,4 +403,24 @@ class NetworkPoolsTest {
           time.toEpochMilli() * 1_000_000);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "::11"})
+  void ipv6Service_beforeAPrefixIsKnown_isToldToWait(String requested) {
+    apply(service("a").ipv6().loadBalancerIp(requested));
+
+    assertThat(api.published())
+        .singleElement()
+        .asString()
+        .contains("WaitingForNetwork", "waits for a router to advertise an IPv6 prefix");
+  }
+
+  @Test
+  void servicesThatShareAKey_allLearnWhatTheyWaitFor() {
+    apply(service("a").sharing("key").ports(80), service("b").sharing("key").ports(81));
+
+    assertThat(api.reasons.values())
+        .hasSize(2)
+        .allMatch(why -> why.fix().contains("a DHCP server with free addresses"));
+  }
 }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -93,6 +94,16 @@ class PendingConfigurationTest {
             service("new").loadBalancerIp("10.0.0.7"),
             "",
             new AddressPool[] {pool("p", "10.0.0.1/32")}),
+        Arguments.of(
+            "the address asked for is reserved for others",
+            service("new").loadBalancerIp("10.0.0.7"),
+            "",
+            new AddressPool[] {reserved(pool("p", "10.0.0.7/32"), forNamespaces(1, "x"))}),
+        Arguments.of(
+            "the address asked for leaves the pool asked for",
+            service("new").loadBalancerIp("10.0.0.7").annotation("metallb.io/address-pool", "p"),
+            "",
+            new AddressPool[] {pool("q", "10.0.0.7/32")}),
         Arguments.of(
             "the address asked for comes",
             service("new").loadBalancerIp("10.0.0.20"),
@@ -224,5 +235,59 @@ class PendingConfigurationTest {
     assertThat(api.published())
         .containsExactly(
             "AllocationFailed: Failed to allocate IP for \"default/new\": no available IPs");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.0/29, default, 10.0.0.3",
+    "10.0.0.0/29, other, ''",
+    "10.0.0.4/30, default, ''"
+  })
+  void addressInRefusedPools_isAssignedOnlyIfTheyOverlapThere_andBothAllowTheService(
+      String secondRange, String secondNamespace, String address) {
+    Apiserver api =
+        Apiserver.with(pool("p", "10.0.0.0/24")).apply(service("new").loadBalancerIp("10.0.0.3"));
+    api.pending =
+        new PendingConfiguration(
+            soon().successor(),
+            false,
+            List.of(
+                pool("p", "10.0.0.0/24"),
+                reserved(pool("q", secondRange), forNamespaces(1, secondNamespace))));
+
+    api.reconcile();
+
+    assertThat(String.join(" ", api.status("new"))).isEqualTo(address);
+    assertThat(api.unassigned.isEmpty()).isNotEqualTo(address.isEmpty());
+  }
+
+  @Test
+  void severalProblems_theServiceLearnsOfTheErrorInItsOwnPool() {
+    Apiserver api = refusing(service("new").annotation("metallb.io/address-pool", "dmz"));
+    var pool = new ObjectRef("metallb.io/v1beta1", "IPAddressPool", "herald-system", "dmz", "");
+    var peer = new ObjectRef("metallb.io/v1beta2", "BGPPeer", "herald-system", "dmz", "");
+    api.problems =
+        List.of(
+            OVERLAP,
+            ConfigurationProblem.warning(pool, "spec", "is unusual", "check it"),
+            new ConfigurationProblem(peer, "spec", "is empty", "name a router"),
+            new ConfigurationProblem(pool, "spec", "is empty", "list addresses"));
+
+    api.reconcile();
+
+    assertThat(api.reasons.values()).extracting(Unassigned::fix).containsExactly("list addresses");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false, 10.0.0.0", "true, false, 10.0.0.1", "false, true, 10.0.0.1"})
+  void buggyAddress_isAvoidedIfEitherConfigurationAvoidsIt(
+      boolean active, boolean next, String address) {
+    AddressPool plain = pool("p", "10.0.0.0/24");
+    Apiserver api = Apiserver.with(active ? avoidingBuggy(plain) : plain).apply(service("new"));
+    api.pending = soon(next ? avoidingBuggy(plain) : plain);
+
+    api.reconcile();
+
+    assertThat(api.status("new")).containsExactly(address);
   }
 }

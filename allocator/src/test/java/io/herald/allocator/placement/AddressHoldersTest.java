@@ -4,11 +4,15 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.MemberId;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Node;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An address that a node has on an interface gets one answer on the LAN. */
@@ -53,5 +57,24 @@ class AddressHoldersTest {
 
     assertThat(site.unreachableSpeaker(node).place().candidates(VIP)).hasSize(3).startsWith(node);
     assertThat(site.dies(node).place().owner(VIP)).isNotIn(node, "nobody");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"192.168.1.2, true", "192.168.1.11, false", "fd01::2, true", "192.168.1.12, false"})
+  void speakersAddress_replacesOnlyItsOwnFamilyInTheNode_andAnUnpluggedInterfaceHoldsNothing(
+      String address, boolean held) {
+    var node =
+        new Node(
+            "a", Map.of(), false, false, Set.of(IpAddress.parse(VIP), IpAddress.parse("fd01::2")));
+    var report =
+        new SpeakerReport(
+            "a",
+            new MemberId("192.168.1.2:7946#1"),
+            List.of(Site.link("eth1", 3, false, "192.168.1.12/24")),
+            false);
+
+    var holders = new AddressHolders(Map.of("a", node), List.of(report));
+
+    assertThat(holders.of(IpAddress.parse(address)).contains("a")).isEqualTo(held);
   }
 }

@@ -134,6 +134,7 @@ class CordonTest {
     announce(service("web").annotation(ServiceAnnotation.PREFERRED_NODE.key(), "a"));
 
     assertThat(ownerAfterCordoning("a")).isEqualTo("a");
+    assertThat(site.warnings()).singleElement().asString().endsWith("names the node");
   }
 
   @ParameterizedTest

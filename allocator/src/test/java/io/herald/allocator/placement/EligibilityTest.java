@@ -15,8 +15,11 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which nodes may announce an address, and on which interfaces. */
 class EligibilityTest {
@@ -430,5 +433,46 @@ class EligibilityTest {
     Site site = Site.with("a").service(service("s"), VIP);
     site.services.clear();
     assertThat(site.place().plan.assignments()).isEmpty();
+  }
+
+  @Test
+  void sharedAddress_reportsTheCauseThatNeedsACorrection_beforeMissingEndpoints() {
+    Site site = Site.with("a").advertise(Site.forServices("public")).servingOn("empty");
+
+    site.service(service("empty"), VIP).service(service("private"), VIP).place();
+
+    assertThat(site.result.unannounced().values())
+        .extracting(Unannounced::cause)
+        .containsExactly(Unannounced.Cause.NO_MATCHING_ADVERTISEMENT);
+    assertThat(site.result.unannouncedServices().values())
+        .anyMatch(why -> why.fix().contains("spec.serviceSelectors of L2Advertisement services"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"edge, eth0, true", "other, eth0, false", "edge, eth1, false"})
+  void deadNodeInTheSubnet_isReported_ifTheAdvertisementSelectsItAndItsInterface(
+      String label, String link, boolean reported) {
+    Site site =
+        Site.with("dead")
+            .label("dead", label)
+            .dies("dead")
+            .node("remote", Map.of("edge", ""), Site.link("eth0", 2, "10.9.0.2/24"));
+    site.nodes.computeIfPresent(
+        "dead",
+        (name, node) ->
+            node.observed(
+                Optional.empty(), List.of(Site.link(link, 2, "192.168.1.9/24")), Optional.empty()));
+    site.advertise(
+        new L2Advertisement(
+            "edge",
+            Set.of(),
+            List.of(),
+            List.of(Site.having("edge")),
+            Set.of("eth0"),
+            List.of(),
+            List.of()));
+
+    assertThat(site.service(service("s"), VIP).place().owner(VIP)).isEqualTo("remote");
+    assertThat(site.silence().containsKey("s")).isEqualTo(reported);
   }
 }

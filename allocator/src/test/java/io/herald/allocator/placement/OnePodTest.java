@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -335,5 +336,15 @@ class OnePodTest {
             owner.equals("a")
                 ? "a took over from b, because all pods are on a"
                 : "stays on b although all pods are on a, because clients would notice a move: ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b1, b", "b1+b2, b", "a1+b1,"})
+  void podNode_isTheNodeWithAllPods(String pods, String node) {
+    create("tcp");
+    ownerAt(0, pods);
+
+    assertThat(Placement.podNode(site.input(), site.settings, ADDRESS))
+        .isEqualTo(Optional.ofNullable(node));
   }
 }

@@ -19,6 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which node owns an address and when it moves: stickiness, balance, standbys, epochs. */
 class PlacementTest {
@@ -527,5 +529,43 @@ class PlacementTest {
             site.settings,
             site.plan.version().next());
     assertThat(result.plan()).isSameAs(site.plan);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 2, b", "2, 3, c", "2, 2, c"})
+  void competingClaims_theHigherEpochWins_andThenThePlannedOwner(
+      long ofB, long ofC, String winner) {
+    Site site = Site.with("a", "b", "c").service(service("s"), VIP).claim(VIP, "c", 1).place();
+    site.claims.clear();
+
+    assertThat(site.claim(VIP, "b", ofB).claim(VIP, "c", ofC).place().owner(VIP)).isEqualTo(winner);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "dead, which has no live speaker",
+    "powered off, whose Node is not Ready",
+    "no pod, which may not announce it any more",
+    "terminating, whose pods are terminating",
+    "less preferred, which the L2Advertisements prefer less"
+  })
+  void move_isExplainedByTheStateOfTheFormerOwner(String state, String reason) {
+    Site site =
+        Site.with("a", "b", "c")
+            .dies("c")
+            .service(service("s").local(), VIP)
+            .claim(VIP, "a", 1)
+            .place();
+    site.claims.clear();
+    switch (state) {
+      case "dead" -> site.dies("a");
+      case "powered off" ->
+          site.dies("a").nodes.computeIfPresent("a", (name, node) -> node.withReadyUnknown(true));
+      case "no pod" -> site.servingOn("s", "b");
+      case "terminating" -> site.terminatingOn("s", "a");
+      default -> site.label("b", "fast").advertise(Site.preferring("all", 10, "fast"));
+    }
+
+    assertThat(site.place().explanation(VIP)).isEqualTo("b took over from a, " + reason);
   }
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a node with the retiring label, which keeps its existing clients and gets no new ones. */
 class RetiringNodeTest {
@@ -99,5 +100,18 @@ class RetiringNodeTest {
     }
     site.label("a", Node.RETIRING_LABEL).place();
     assertThat(ownerAndSuccessor()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void retiringNode_thatMayBeUnableToServe_losesTheAddress(boolean notReady) {
+    site.label("a", Node.RETIRING_LABEL);
+    if (notReady) {
+      site.nodes.computeIfPresent("a", (name, node) -> node.withReadyUnknown(true));
+    } else {
+      site.speaker("a", Site.link("eth0", 2, "10.9.0.2/24"));
+    }
+
+    assertThat(site.place().owner(VIP)).isIn("b", "c");
   }
 }

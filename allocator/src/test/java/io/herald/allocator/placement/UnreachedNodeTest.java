@@ -61,6 +61,12 @@ class UnreachedNodeTest {
     site.ring("a", "b", "c").ring("b", "c", "a").ring("c", "a", "b");
     assertThat(site.place().owner(ADDRESS)).as("behind a firewall").isEqualTo("c");
 
+    site.ring("a").ring("b").ring("c");
+    assertThat(site.place().owner(ADDRESS)).as("no node's probes return").isEqualTo("c");
+
+    site.ring("a", "b", "c").ring("b", "c", "a").ring("c");
+    assertThat(site.place().owner(ADDRESS)).as("the other nodes' probes return").isEqualTo("c");
+
     site.ring("a", "b").ring("b", "a").ring("c");
     assertThat(site.place().owner(ADDRESS)).isIn("a", "b");
   }
@@ -71,5 +77,12 @@ class UnreachedNodeTest {
     site.servingOn("web", "c").service(service("web").local(), ADDRESS);
 
     assertThat(site.place().owner(ADDRESS)).isEqualTo("c");
+  }
+
+  @Test
+  void unreachableWitness_doesNotCount() {
+    reportThatNobodyReaches("c", "a", "b");
+
+    assertThat(site.unreachableSpeaker("b").services(6).place().load()).containsKey("c");
   }
 }

@@ -7,6 +7,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
@@ -15,6 +16,7 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,6 +28,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what node "b" knows about one address that the plan gives to "a", then "b", then "c". */
 class SituationTrackerTest {
@@ -36,7 +41,7 @@ class SituationTrackerTest {
   private static final Map<String, SpeakerReport> REPORTS_OF_ALL =
       Map.of("a", report("a", "10.0.0.1"), "c", report("c", "10.0.0.3"));
 
-  private long now;
+  private long now = Duration.ofDays(1).toNanos();
   private final Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
   private final SituationTracker tracker = new SituationTracker("b", wire, () -> now);
 
@@ -625,5 +630,139 @@ class SituationTrackerTest {
         carrier,
         true,
         List.of(Cidr.parse("192.0.2.2/24")));
+  }
+
+  /** Each claim is a node and an epoch. Node "c" is up, and nothing is known of "d". */
+  @ParameterizedTest
+  @CsvSource({"c4, false", "c5, true", "c6 d5, true", "d5 c6, true", "c5 d5, false"})
+  void addressMayBeWithALaterOwner_ifTheLatestClaimIsAheadOfThePlan(
+      String claims, boolean expected) {
+    receive(claims);
+
+    assertThat(tracker.mayBeWithLaterOwner(VIP)).isEqualTo(expected);
+  }
+
+  private void receive(String claims) {
+    Stream.of(claims.split(" ")).map(SituationTrackerTest::claim).forEach(tracker::recordClaim);
+  }
+
+  private static Claim claim(String text) {
+    return new Claim(VIP, text.substring(0, 1), Long.parseLong(text.substring(1)), true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c6 d5, c6", "d5 c6, c6", "c6 c5, c5"})
+  void strongestClaim_isKept_unlessItsNodeReplacesIt(String claims, String kept) {
+    receive(claims);
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+
+    assertThat(tracker.isRepeated(claim(kept))).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c6, 5, false", "c6, 6, true", "a6, 5, true"})
+  void addressIsWithItsOwner_onceThePlanHasCaughtUpWithOtherClaims(
+      String claim, long epoch, boolean expected) {
+    receive(claim);
+    tracker.applyPlan(plan(2, epoch, "a", "b", "c"));
+
+    assertThat(tracker.isWithItsOwner(tracker.plan().assignment(VIP).orElseThrow()))
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RESTARTED, NOBODY, 0, true",
+    "NODE_DOWN, NOBODY, 0, false",
+    "NODE_DOWN, SPEAKER, 1999, true",
+    "NODE_DOWN, SPEAKER, 2000, false"
+  })
+  void ownerMayLive_afterARestartOrARecentAnswer(
+      NodeStatus status, LanProbeState answer, int millis, boolean expected) {
+    Views.set(tracker, "a", status, now);
+    tracker.recordProbeResult(VIP, answer);
+    pass(Duration.ofMillis(millis));
+
+    assertThat(tracker.ownerMayLive(VIP)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"new epoch", "reassigned", "announced here"})
+  void probeResult_isNotReusedAfterTheAddressHasChanged(String change) {
+    Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
+    tracker.recordProbeResult(VIP, LanProbeState.NOBODY);
+    switch (change) {
+      case "new epoch" -> tracker.applyPlan(plan(2, 5, "a", "b", "c"));
+      case "reassigned" -> {
+        next(2);
+        tracker.applyPlan(plan(3, 4, "a", "b", "c"));
+      }
+      default -> {
+        started(OWN);
+        stopped();
+      }
+    }
+
+    assertThat(decision()).isInstanceOf(Decision.Probe.class);
+  }
+
+  @Test
+  void awaitedOwner_isTakenOverOnlyAfterItsDelay() {
+    NodeView down = Views.with(tracker.peers().nodes(), "a", NodeStatus.NODE_DOWN, now);
+    tracker.updateNodes(
+        new NodeView(down.nodes(), down.watched(), Map.of(), Map.of(), Set.of("a")));
+    assertThat(decision()).isNotInstanceOf(Decision.Probe.class);
+
+    assertThat(tracker.updateNodes(down)).containsExactly("a");
+    assertThat(decision()).isInstanceOf(Decision.Probe.class);
+  }
+
+  /** This node has no address in the subnet. Only the state of node "a" varies. */
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.1/24, true, false, true",
+    "192.0.2.1/24, true, true, false",
+    "192.0.2.1/24, false, false, false",
+    "10.0.0.1/24, true, false, false"
+  })
+  void otherCandidate_isBetter_ifItIsHealthyAndInTheSubnet(
+      String subnet, boolean carrier, boolean fails, boolean better) {
+    var own =
+        new Link("eth0", 2, new MacAddress(2), true, true, List.of(Cidr.parse("10.0.0.2/24")));
+    var other = new Link("eth0", 2, new MacAddress(1), carrier, true, List.of(Cidr.parse(subnet)));
+    tracker.updateLinks(OwnLinks.UNKNOWN.with(List.of(own)));
+    tracker
+        .peers()
+        .updateReports(
+            Map.of(
+                "a",
+                new SpeakerReport("a", new MemberId("10.0.0.1:7946#1"), List.of(other), false),
+                "b",
+                new SpeakerReport("b", new MemberId("10.0.0.2:7946#1"), List.of(own), false)));
+    tracker.updateNodes(
+        new NodeView(
+            tracker.peers().nodes().nodes(),
+            Set.of(),
+            fails ? Map.of("a", NodeFailure.of(NodeFailure.Check.FORWARDING)) : Map.of()));
+
+    assertThat(tracker.situation(VIP).betterCandidates())
+        .isEqualTo(better ? Set.of("a") : Set.of());
+    assertThat(
+            tracker
+                .peers()
+                .hasBetterCandidateByReports(tracker.plan().assignment(VIP).orElseThrow()))
+        .isEqualTo(better || fails);
+    assertThat(tracker.ownersMacs(VIP)).containsExactly(other.mac());
+    assertThat(tracker.peers().nodeOf(own.mac())).isEmpty();
+  }
+
+  @Test
+  void announcement_isRepeatedOnlyAfterAChange() {
+    Assignment planned = tracker.plan().assignment(VIP).orElseThrow();
+    var announced = new AnnouncedAddress(OWN, planned, now);
+
+    assertThat(announced.matches(OWN, planned)).isTrue();
+    assertThat(announced.matches(claim("b6"), planned)).isFalse();
+    assertThat(announced.withAnnouncementsStopped().matches(OWN, planned)).isFalse();
   }
 }

@@ -26,7 +26,7 @@ class UnreachableCompetitorsTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
   private static final Duration FRAME_INTERVAL = Duration.ofSeconds(1);
 
-  private long now;
+  private long now = Duration.ofDays(1).toNanos();
   private final Map<String, Map<IpAddress, AnnouncedAddress>> wires =
       Map.of("a", new HashMap<>(), "b", new HashMap<>());
   private final SituationTracker a = new SituationTracker("a", wires.get("a"), () -> now);

@@ -27,6 +27,9 @@ class InstallChecksTest {
   private final List<Tree> workloads = new ArrayList<>();
   private final List<Tree> nodes = new ArrayList<>();
   private final List<String> finalized = new ArrayList<>();
+  private final List<String> webhooks = new ArrayList<>();
+  private final List<Tree> pools = new ArrayList<>();
+  private String loadedImage = "";
 
   private ClusterFacts facts() {
     return new ClusterFacts(
@@ -39,9 +42,9 @@ class InstallChecksTest {
         workloads,
         nodes,
         Set.of("a"),
-        List.of(),
+        webhooks,
         kubeProxy,
-        List.of(),
+        pools,
         false,
         finalized);
   }
@@ -56,7 +59,7 @@ class InstallChecksTest {
         .run(
             options,
             InstallFeatures.of(options, facts().installed()),
-            new ManifestSource(Path.of(""), Path.of(""), "", "", Set.of("amd64")),
+            new ManifestSource(Path.of(""), Path.of(""), loadedImage, "", Set.of("amd64")),
             OperatorEdits.addTo(manifest, Optional.empty(), options).daemonSet());
     return String.join("\n", lines);
   }
@@ -179,5 +182,56 @@ class InstallChecksTest {
   void dryRunsError_isARefusalOnlyIfItIsAboutThePod(
       String error, boolean upgrade, boolean refusal) {
     assertThat(AdmissionCheck.reason(error, upgrade).isPresent()).isEqualTo(refusal);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "server, --debug, true",
+    "server, --disable=servicelb, false",
+    "agent, --debug, false"
+  })
+  void k3sWithItsOwnLoadBalancer_isAProblem(String role, String flag, boolean problem) {
+    nodes.add(
+        yaml(
+            "{metadata: {annotations: {k3s.io/node-args: '[\"%s\",\"%s\"]'}}}"
+                .formatted(role, flag)));
+
+    assertThat(check("").contains("problem: k3s runs")).isEqualTo(problem);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"metallb-webhook-configuration, true", "cert-manager-webhook, false"})
+  void metalLbsWebhook_isAProblem(String name, boolean problem) {
+    webhooks.add(name);
+
+    assertThat(check("").contains("would reject pools")).isEqualTo(problem);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "linux, arm64, true",
+    "linux, amd64, false",
+    "linux, s390x, false",
+    "windows, arm64, false"
+  })
+  void supportedNodeWithoutAnImage_isAProblem(String os, String architecture, boolean problem) {
+    nodes.add(yaml(NODE.formatted("a", "").replace("linux", os).replace("amd64", architecture)));
+
+    assertThat(check("").contains("--arch amd64,arm64")).isEqualTo(problem);
+    assertThat(check("").contains("no node can run")).isEqualTo(os.equals("windows"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--bgp, FRR's image was not loaded",
+    "--spread, a second MAC address",
+    "10.1.0.0/24, other addresses (IPAddressPool lan: 10.0.0.0/24)"
+  })
+  void option_isCheckedAgainstTheCluster(String option, String finding) {
+    loadedImage = "herald:1";
+    pools.add(yaml("{metadata: {name: lan}, spec: {addresses: [10.0.0.0/24]}}"));
+
+    assertThat(check("")).isEmpty();
+    assertThat(check(option)).contains(finding);
   }
 }

@@ -56,6 +56,7 @@ class DeadPodResetsTest {
     assertThat(due(wait - 1, ON_A, ON_B)).isEmpty();
     assertThat(resets.nextDueIn(seconds(wait - 1))).isEqualTo(seconds(1));
     assertThat(due(wait, ON_A, ON_B)).containsExactly(TO_B);
+    assertThat(resets.nextDueIn(seconds(wait))).isEqualTo(Long.MAX_VALUE);
     assertThat(due(wait + 1, ON_A, ON_B)).as("after a failed attempt").containsExactly(TO_B);
 
     resets.confirm(Set.of(TO_B), seconds(wait + 1));
@@ -211,5 +212,13 @@ class DeadPodResetsTest {
   private static NodeRulesAddress entry(IpAddress address, List<Pod> pods) {
     var port = new NodeRulesAddress.Port(ThreeNodes.WEB, false, false, pods);
     return new NodeRulesAddress(address, false, List.of(), List.of(port), Optional.empty());
+  }
+
+  @Test
+  void entriesOfAPodThatMayReturn_areNotDeletedAgain() {
+    due(0, ON_A, ON_B);
+    resets.confirm(due(20, ON_A), seconds(20));
+
+    assertThat(resets.recentlyReset(seconds(21))).isEmpty();
   }
 }

@@ -41,7 +41,7 @@ class SilentPodsTest {
   private int probes;
   private int mostProbes;
   private int changes;
-  private long now;
+  private long now = Duration.ofDays(1).toNanos();
 
   private static IpAddress podAddress(int number) {
     return IpAddress.parse("10.244.%d.%d".formatted(number % 250, 2 + number / 250));
@@ -105,6 +105,7 @@ class SilentPodsTest {
 
     assertThat(run(0.6)).containsExactly(pod(2));
     assertThat(pods.report(now)).isEmpty();
+    assertThat(pods.isBusy()).isTrue();
     run(6);
     assertThat(pods.report(now))
         .containsExactly(new SilentPod("10.9.0.1", 80, "10.244.2.2", "n2", false));
@@ -336,5 +337,52 @@ class SilentPodsTest {
 
     String message = NodeProblems.ofSilentPods("n0", pods.report(now).toList()).get(0).message();
     assertThat(message.split("; ", -1)[1]).startsWith(start).contains(cause);
+  }
+
+  @Test
+  void recoveredPorts_makeRoomForOthers() {
+    serve(SilentPods.MAX_PORTS, 2, false);
+    answersClients = pod -> pod.pod().equals(podAddress(0));
+    run(30);
+
+    answersClients = pod -> true;
+
+    assertThat(run(45)).isEmpty();
+    assertThat(pods.isFull()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void overdueSyn_startsProbes_ifThereIsAnotherPod(int count, boolean probed) {
+    serve(1, count, false);
+
+    pods.suspect(pod(0), now);
+
+    assertThat(pods.probes(now)).hasSize(probed ? count : 0);
+  }
+
+  @Test
+  void localPod_isPreferredForTheComparison() {
+    serve(1, IntStream.of(9, 8, 7, 6, 5, 0), false);
+
+    pods.suspect(pod(9), now);
+
+    assertThat(pods.probes(now))
+        .extracting(Probe::destination)
+        .doesNotHaveDuplicates()
+        .contains(pod(9), pod(0));
+  }
+
+  @Test
+  void silentPod_needsThreeAnswersInARowToReturn() {
+    var history = new PodHistory();
+    history.recordClient(false, now);
+    history.recordProbe(Reply.NONE, 1);
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(history.isSilent()).isTrue();
+      history.recordProbe(Reply.ACCEPTED, 1);
+    }
+    assertThat(history.isSilent()).isFalse();
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests when the silent node a keeps its addresses. */
 class AwaitedNodesTest {
 
-  private long now;
+  private long now = Duration.ofDays(1).toNanos();
 
   /** A step is a number of seconds, the result of a check, or the return of node c. */
   @ParameterizedTest(name = "{0}")
