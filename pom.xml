@@ -95,6 +95,8 @@
     <maven-jar-plugin.version>3.4.2</maven-jar-plugin.version>
     <maven-resources-plugin.version>3.3.1</maven-resources-plugin.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
+    <pitest-plugin.version>1.19.1</pitest-plugin.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <protobuf-plugin.version>3.10.2</protobuf-plugin.version>
     <spotless-plugin.version>3.0.0</spotless-plugin.version>
 
@@ -112,8 +114,17 @@
     <test.it-forks>3</test.it-forks>
     <!-- The order of the unit test classes. A module changes it if its slowest class would run last, with a processor idle. -->
     <test.order>alphabetical</test.order>
-    <!-- How often a failed integration test is rerun. Unit tests are never rerun. bin/test lists the reruns at the end. -->
-    <test.reruns>2</test.reruns>
+    <!-- Without a profile, Maven runs the unit tests that need only Java. CONTRIBUTING.md lists the profiles. -->
+    <excludedGroups>scale,tools</excludedGroups>
+    <skipITs>false</skipITs>
+    <test.skip-lab>true</test.skip-lab>
+    <test.skip-cluster>true</test.skip-cluster>
+    <!-- Whether this module's integration tests are skipped. real-cluster follows test.skip-cluster instead. -->
+    <test.skip-its>${test.skip-lab}</test.skip-its>
+    <test.skip-timed>${test.skip-its}</test.skip-timed>
+    <test.cluster-suites>**/*Suite.java</test.cluster-suites>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Every test times out after 20 minutes. It runs in a separate thread, so this works even if it cannot be
          interrupted. -->
     <test.junit>
@@ -453,6 +464,13 @@
         <scope>test</scope>
       </dependency>
       <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-lab</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
@@ -613,7 +631,7 @@
           <configuration>
             <!-- In alphabetical order, the lab's slowest classes do not run last, when the other JVMs would be idle. -->
             <runOrder>alphabetical</runOrder>
-            <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
+            <skipITs>${test.skip-its}</skipITs>
             <argLine>${test.jvm}</argLine>
             <properties>
               <configurationParameters>${test.junit}</configurationParameters>
@@ -626,12 +644,10 @@
                 <goal>verify</goal>
               </goals>
               <configuration>
-                <excludedGroups>timed</excludedGroups>
                 <forkCount>${test.it-forks}</forkCount>
               </configuration>
             </execution>
-            <!-- Tests that measure time run in a separate execution with fewer JVMs, so that other tests do not slow them
-                 down. -->
+            <!-- Runs the tests that have bounds on time again, one at a time, and checks those bounds; see TimeBounds. -->
             <execution>
               <id>timed</id>
               <goals>
@@ -640,17 +656,14 @@
               </goals>
               <configuration>
                 <groups>timed</groups>
-                <!-- These reports have their own directory, because a class with timed and untimed tests gets one from each
-                     execution. -->
+                <!-- Timed tests run twice, so a separate directory keeps the second report from overwriting the first. -->
                 <reportsDirectory>${project.build.directory}/failsafe-reports/timed</reportsDirectory>
-                <forkCount>2</forkCount>
-              </configuration>
-            </execution>
-            <!-- bin/test ci calls this execution. It has one JVM for each module, so the classes share one lab. -->
-            <execution>
-              <id>gate</id>
-              <configuration>
-                <groups>gate</groups>
+                <skipITs>${test.skip-timed}</skipITs>
+                <forkCount>1</forkCount>
+                <rerunFailingTestsCount>2</rerunFailingTestsCount>
+                <systemPropertyVariables>
+                  <herald.timed>true</herald.timed>
+                </systemPropertyVariables>
               </configuration>
             </execution>
           </executions>
@@ -734,6 +747,221 @@
   </build>
 
   <profiles>
+    <!-- Adds the unit tests that need tools such as kubectl, Helm, a browser or root, and those with very large inputs. -->
+    <profile>
+      <id>all-units</id>
+      <properties>
+        <excludedGroups></excludedGroups>
+      </properties>
+    </profile>
+    <!-- Adds the integration tests in network namespaces, which need root. -->
+    <profile>
+      <id>lab</id>
+      <properties>
+        <test.skip-lab>${skipITs}</test.skip-lab>
+      </properties>
+    </profile>
+    <!-- Adds the tests on a real Kubernetes. They use the image that the profile "image" builds. -->
+    <profile>
+      <id>cluster</id>
+      <properties>
+        <test.skip-cluster>${skipITs}</test.skip-cluster>
+      </properties>
+    </profile>
+    <!-- Skips the unit tests. -->
+    <profile>
+      <id>no-units</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Selects the unit tests that never wait. More than two JVMs would only add warm-up time. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <excludedGroups>actors,io,scale,tools</excludedGroups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <forkCount>2</forkCount>
+              <systemPropertyVariables>
+                <simulation.seeds>3</simulation.seeds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Selects the tests of plain bin/test. -->
+    <profile>
+      <id>short</id>
+      <properties>
+        <excludedGroups>slow,scale,tools</excludedGroups>
+        <it.test>WireIT,FrrRouterIT#sessions_*+routes_*,ChainIT#introductorySample_*+ipv6Service_*</it.test>
+        <test.it-forks>1</test.it-forks>
+        <test.skip-timed>true</test.skip-timed>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <forkCount>2</forkCount>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Selects the tests that every change must pass. Each module's integration tests share one JVM, and so one lab. -->
+    <profile>
+      <id>gate</id>
+      <properties>
+        <excludedGroups>scale</excludedGroups>
+        <test.cluster-suites>**/Gate.java</test.cluster-suites>
+        <test.it-forks>1</test.it-forks>
+        <test.skip-timed>true</test.skip-timed>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <simulation.seeds>3</simulation.seeds>
+                <convergence.seeds>30</convergence.seeds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <groups>gate</groups>
+              <systemPropertyVariables>
+                <herald.steps>4</herald.steps>
+                <herald.dhcp.seconds>12</herald.dhcp.seconds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Selects the walk-throughs, every way to upgrade and migrate, and DHCP and router failures. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <it.test>DhcpIT,PrefixIT,UpgradePageIT,WalkThroughsIT,io/herald/cluster/MigrationIT</it.test>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <herald.long>true</herald.long>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Selects Kubernetes' own load balancer tests, and the test with IPVS. -->
+    <profile>
+      <id>conformance</id>
+      <properties>
+        <it.test>io/herald/cluster/conformance/*IT</it.test>
+        <test.it-forks>1</test.it-forks>
+      </properties>
+    </profile>
+    <!-- Mutates the pure decisions, and reports in target/pit-reports which mutants the pure tests do not kill. -->
+    <profile>
+      <id>mutation</id>
+      <properties>
+        <excludedGroups>actors,io,scale,simulation,tools</excludedGroups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest-plugin.version}</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest-junit5.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <phase>test</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <targetClasses>
+                <class>io.herald.allocator.allocation.*</class>
+                <class>io.herald.allocator.placement.*</class>
+                <class>io.herald.announcer.takeover.*</class>
+                <class>io.herald.health.liveness.*</class>
+                <class>io.herald.health.deadnodes.verdict.*</class>
+                <class>io.herald.speaker.startup.TrialFaults*</class>
+                <class>io.herald.speaker.startup.UpdateTrial*</class>
+                <class>io.herald.commands.install.InstallChecks*</class>
+                <class>io.herald.commands.install.InstallFeatures*</class>
+                <class>io.herald.commands.install.OperatorEdits*</class>
+                <class>io.herald.commands.install.RolloutState*</class>
+                <class>io.herald.datapath.rules.DeadPodResets*</class>
+                <class>io.herald.datapath.rules.Detours*</class>
+                <class>io.herald.datapath.rules.HeldPorts*</class>
+                <class>io.herald.datapath.rules.PodHistory*</class>
+                <class>io.herald.datapath.rules.RingVerifier*</class>
+                <class>io.herald.datapath.rules.SilentPods*</class>
+                <class>io.herald.datapath.rules.SkipDelay*</class>
+                <class>io.herald.datapath.rules.StartupEntries*</class>
+              </targetClasses>
+              <targetTests>
+                <class>io.herald.*Test</class>
+                <class>io.herald.*Test$*</class>
+              </targetTests>
+              <excludedMethods>
+                <method>toString</method>
+                <method>hashCode</method>
+              </excludedMethods>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <threads>2</threads>
+              <jvmArgs>
+                <arg>-XX:TieredStopAtLevel=1</arg>
+                <arg>-XX:+UseSerialGC</arg>
+                <arg>-Xmx512m</arg>
+              </jvmArgs>
+              <outputFormats>
+                <format>HTML</format>
+                <format>CSV</format>
+              </outputFormats>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Omits the formatter and Error Prone, which CI has run. With -DskipTests it compiles no tests either. -->
     <profile>
       <id>unchecked</id>

@@ -12,11 +12,6 @@
   <artifactId>herald-lab</artifactId>
   <description>A small network on one machine, for the demo, the end-to-end tests and the benchmarks.</description>
 
-  <properties>
-    <skipITs>false</skipITs>
-    <test.skip-archive>${skipITs}</test.skip-archive>
-  </properties>
-
   <dependencies>
     <!-- protobuf-java must come first on the class path. The manifest of herald.jar adds protobuf-javalite, which has the
          same packages. -->
@@ -128,6 +123,20 @@
             </manifest>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <id>what-the-tests-share</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/herald/lab/invariants/**</include>
+                <include>META-INF/services/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -157,7 +166,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <skip>${test.skip-archive}</skip>
+              <skip>${test.skip-lab}</skip>
               <target>
                 <property name="built" value="${maven.multiModuleProjectDirectory}/commands"/>
                 <exec executable="${built}/image/preload" failonerror="true">

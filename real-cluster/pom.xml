@@ -14,12 +14,18 @@
 
   <properties>
     <test.forks>1</test.forks>
+    <test.skip-its>${test.skip-cluster}</test.skip-its>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>
       <artifactId>herald-lab</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-lab</artifactId>
+      <type>test-jar</type>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -67,24 +73,9 @@
             <id>default</id>
             <configuration>
               <includes>
-                <include>**/*Suite.java</include>
+                <include>${test.cluster-suites}</include>
               </includes>
             </configuration>
-          </execution>
-          <execution>
-            <id>gate</id>
-            <configuration>
-              <!-- Overrides -DskipITs, with which bin/test ci skips the other modules' tests while a second Maven process
-                   runs them. -->
-              <skipITs>false</skipITs>
-              <includes>
-                <include>**/Gate.java</include>
-              </includes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>timed</id>
-            <phase>none</phase>
           </execution>
         </executions>
       </plugin>

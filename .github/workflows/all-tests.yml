@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        kind: [all, long]
+        kind: [all, long, mutation]
     uses: ./.github/workflows/test.yml
     with:
       kind: ${{ matrix.kind }}

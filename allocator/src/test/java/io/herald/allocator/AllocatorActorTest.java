@@ -218,7 +218,12 @@ class AllocatorActorTest {
   @Test
   void newService_causesOneStatusWriteWithConditionsAndOneEvent() {
     server.apply(service("seen"));
-    awaitOwner(FIRST, "n1", "n2");
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(server.service("seen").conditions().values())
+                    .hasSize(2)
+                    .allMatch(ServiceCondition::holds));
     int writes = server.written.size();
 
     server.apply(service("web"));

@@ -2,13 +2,13 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.config.BgpPeer;
 import io.herald.model.net.IpAddress;
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.routing.Route;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,8 @@ class EditsIT {
 
   @BeforeEach
   void start() {
-    assumeTrue(RealFrr.isInstalled() && Bird.isInstalled(), "install Debian's frr and bird2");
+    Prerequisites.require(
+        RealFrr.isInstalled() && Bird.isInstalled(), "install Debian's frr and bird2");
     rack = new Rack(folder, true);
   }
 
@@ -283,6 +284,6 @@ class EditsIT {
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    await().atMost(Duration.ofSeconds(30)).untilAsserted(assertion);
+    await().untilAsserted(assertion);
   }
 }

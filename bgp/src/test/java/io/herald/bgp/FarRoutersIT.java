@@ -2,7 +2,6 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.config.BgpPeer;
 import io.herald.model.config.BgpPeer.RemoteAs;
@@ -10,6 +9,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.routing.Route;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ class FarRoutersIT {
 
   @Test
   void nodeWithoutASubnet_reachesLoopbackPeers_andARouteReflectorsClients() {
-    assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
+    Prerequisites.require(RealFrr.isInstalled(), "install Debian's frr");
     try (Namespace node = new Namespace("far");
         Namespace gate = new Namespace("gate");
         Namespace client = new Namespace("client")) {
@@ -117,7 +117,6 @@ class FarRoutersIT {
 
   private static void awaitRoute(RealFrr router, String family, String prefix, String nextHop) {
     await()
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () ->
                 assertThat(router.ask("bgpd", "show bgp " + family + " unicast " + prefix))

@@ -2,7 +2,6 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.config.BfdProfile;
 import io.herald.model.config.BgpCommunity;
@@ -14,6 +13,8 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.routing.Route;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
+import io.herald.model.testing.TimeBounds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,8 +130,8 @@ class FrrRouterIT {
 
   @BeforeAll
   static void start() {
-    assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
-    assumeTrue(Bird.isInstalled(), "install Debian's bird2");
+    Prerequisites.require(RealFrr.isInstalled(), "install Debian's frr");
+    Prerequisites.require(Bird.isInstalled(), "install Debian's bird2");
     node = new Namespace("node");
     lan = new Namespace("lan");
     for (String link : List.of("e0", "e1")) {
@@ -181,9 +182,7 @@ class FrrRouterIT {
   void clean() {
     router.apply(routing(List.of()));
     awaitSessions();
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> !bird.ask("show route where source = RTS_BGP").contains("/"));
+    await().until(() -> !bird.ask("show route where source = RTS_BGP").contains("/"));
   }
 
   /** Routes that the router advertises to the peer {@code watched}. */
@@ -195,7 +194,6 @@ class FrrRouterIT {
 
   private static void awaitSessions() {
     await()
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () ->
                 assertThat(
@@ -235,7 +233,6 @@ class FrrRouterIT {
 
   private static void awaitRoute(String prefix, String protocol, boolean there) {
     await()
-        .atMost(Duration.ofSeconds(5))
         .pollInterval(Duration.ofMillis(10))
         .until(() -> !bird.route(prefix, protocol).isEmpty() == there);
   }
@@ -244,12 +241,9 @@ class FrrRouterIT {
   @Tag("gate")
   void sessions_ofEveryKind_areSeenWithTheirReasons() {
     assertThat(recorder.problem()).isEmpty();
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .until(() -> recorder.sessionsByPeer().get("watched").bfd().equals(Optional.of(true)));
+    await().until(() -> recorder.sessionsByPeer().get("watched").bfd().equals(Optional.of(true)));
     assertThat(recorder.sessionsByPeer().get("external").bfd()).isEmpty();
     await()
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             () ->
                 assertThat(recorder.sessionsByPeer().get("stranger").lastReset())
@@ -266,7 +260,7 @@ class FrrRouterIT {
   void hostsOnAnUnnumberedNeighborsLink_getNoDefaultRouteThroughTheNode() {
     await()
         .during(Duration.ofSeconds(12))
-        .atMost(Duration.ofSeconds(15))
+        .failFast(() -> !lan.ip("-6 route show default dev e1").isEmpty())
         .untilAsserted(() -> assertThat(lan.ip("-6 route show default dev e1")).isEmpty());
   }
 
@@ -289,7 +283,6 @@ class FrrRouterIT {
 
     awaitRoute("192.0.2.70/32", "external", true);
     await()
-        .atMost(Duration.ofSeconds(20))
         .untilAsserted(
             () ->
                 assertThat(recorder.sessionsByPeer())
@@ -331,12 +324,11 @@ class FrrRouterIT {
         .doesNotContain("(65000,7)");
     assertThat(bird.route("192.0.2.1/32", "watched")).isEmpty();
     assertThat(bird.route("2001:db8::1/128", "external")).isEmpty();
-    await()
-        .atMost(Duration.ofSeconds(5))
-        .until(() -> recorder.sessionsByPeer().get("dual").announcedPrefixes() == 3);
+    await().until(() -> recorder.sessionsByPeer().get("dual").announcedPrefixes() == 3);
   }
 
   @Test
+  @Tag("timed")
   void changes_arriveQuickly_andResetNoSession() {
     String before = begun();
     int said = recorder.sessions.size();
@@ -359,7 +351,7 @@ class FrrRouterIT {
     Duration taken = Duration.ofNanos(System.nanoTime() - begin);
 
     System.out.println("one route comes and another goes in " + taken.toMillis() + " ms");
-    assertThat(taken).isLessThan(Duration.ofSeconds(1));
+    TimeBounds.check(() -> assertThat(taken).isLessThan(Duration.ofSeconds(1)));
     assertThat(begun()).isEqualTo(before);
     assertThat(recorder.sessions.subList(said, recorder.sessions.size()))
         .allSatisfy(
@@ -377,6 +369,7 @@ class FrrRouterIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1000, 10_000})
+  @Tag("timed")
   void manyRoutes_areAdvertisedAtOnce(int count) {
     List<Route> routes =
         IntStream.range(0, count)
@@ -391,7 +384,7 @@ class FrrRouterIT {
     System.out.printf(
         "%d routes in %d ms, one more in %d ms, all gone in %d ms%n",
         count, all.toMillis(), one.toMillis(), gone.toMillis());
-    assertThat(all).isLessThan(Duration.ofSeconds(count / 100));
+    TimeBounds.check(() -> assertThat(all).isLessThan(Duration.ofSeconds(count / 100)));
   }
 
   private static Duration changeAndAwait(List<Route> routes, String prefix, boolean there) {
@@ -435,7 +428,6 @@ class FrrRouterIT {
     frr.start("bgpd");
     awaitRoute("192.0.2.30/32", "external", false);
     await()
-        .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(50))
         .until(
             () -> {
@@ -447,16 +439,14 @@ class FrrRouterIT {
     System.out.println(
         "bgpd restarted, route back in " + (System.nanoTime() - begin) / 1_000_000 + " ms");
     // The first neighbor can have its route before the last one is enabled.
-    await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> assertConfiguration(before));
+    await().untilAsserted(() -> assertConfiguration(before));
     awaitSessions();
     assertThat(bird.route("192.0.2.30/32", "internal")).isNotEmpty();
   }
 
   @Test
   void prefixesOfTheRouter_areReceivedAndNotKept() {
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> bird.ask("show protocols all p_watched").contains(FLOOD + " exported"));
+    await().until(() -> bird.ask("show protocols all p_watched").contains(FLOOD + " exported"));
     router.apply(routing(List.of(route("192.0.2.50/32", 0, "", REACHABLE))));
     awaitRoute("192.0.2.50/32", "watched", true);
     assertThat(node.ip("route show").lines()).hasSizeLessThan(20);
@@ -470,12 +460,10 @@ class FrrRouterIT {
     frr.crash("bfdd");
     router.apply(routing(List.of(route("192.0.2.60/32", 0, "", REACHABLE))));
     awaitRoute("192.0.2.60/32", "external", true);
-    await().atMost(Duration.ofSeconds(5)).until(() -> recorder.problem().contains("bfdd"));
+    await().until(() -> recorder.problem().contains("bfdd"));
     frr.start("bfdd");
-    await()
-        .atMost(Duration.ofSeconds(15))
-        .until(() -> frr.ask("bfdd", "show running-config").contains("profile herald-fast"));
-    await().atMost(Duration.ofSeconds(5)).until(() -> recorder.problem().isEmpty());
+    await().until(() -> frr.ask("bfdd", "show running-config").contains("profile herald-fast"));
+    await().until(() -> recorder.problem().isEmpty());
   }
 
   /** FRR shows route maps in the order in which they were created. */
@@ -525,7 +513,7 @@ class FrrRouterIT {
       all.addAll(lines);
       frr.ask("bgpd", all.toArray(String[]::new));
       assertThat(frr.configuration()).as(lines.toString()).isNotEqualTo(before);
-      await().atMost(Duration.ofSeconds(15)).untilAsserted(() -> assertConfiguration(before));
+      await().untilAsserted(() -> assertConfiguration(before));
       awaitSessions();
       awaitRoute("192.0.2.80/32", "external", true);
     }
@@ -544,7 +532,7 @@ class FrrRouterIT {
     } else {
       bird.ask("restart all");
     }
-    await().atMost(Duration.ofSeconds(10)).until(() -> !begun().equals(before));
+    await().until(() -> !begun().equals(before));
     awaitSessions();
     awaitRoute("192.0.2.90/32", "external", true);
     awaitRoute("192.0.2.90/32", "far", true);
@@ -566,7 +554,7 @@ class FrrRouterIT {
              neighbor 10.7.0.2 maximum-prefix-out 5000
             """));
     awaitRoute("192.0.2.40/32", "external", true);
-    await().atMost(Duration.ofSeconds(5)).until(() -> !recorder.extras.isEmpty());
+    await().until(() -> !recorder.extras.isEmpty());
     assertThat(recorder.extras)
         .singleElement()
         .asString()
@@ -578,11 +566,11 @@ class FrrRouterIT {
     // The line is retried, and is still refused.
     await()
         .during(Duration.ofSeconds(6))
-        .atMost(Duration.ofSeconds(7))
+        .failFast(() -> recorder.extras.isEmpty())
         .until(() -> !recorder.extras.isEmpty());
 
     router.apply(routing(List.of()));
-    await().atMost(Duration.ofSeconds(5)).until(() -> recorder.extras.isEmpty());
+    await().until(() -> recorder.extras.isEmpty());
   }
 
   @Test
@@ -603,17 +591,11 @@ class FrrRouterIT {
                 .lines()
                 .map(line -> line.replaceFirst(" .*", ""))
                 .toList();
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .untilAsserted(() -> assertThat(accepted.get()).containsExactly("20.0.0.0", "20.0.0.1"));
+    await().untilAsserted(() -> assertThat(accepted.get()).containsExactly("20.0.0.0", "20.0.0.1"));
 
     router.apply(routing(List.of()));
-    await().atMost(Duration.ofSeconds(30)).until(() -> accepted.get().isEmpty());
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> !frr.configuration().contains("10.7.0.6-in"));
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> bird.ask("show protocols all p_watched").contains(FLOOD + " exported"));
+    await().until(() -> accepted.get().isEmpty());
+    await().until(() -> !frr.configuration().contains("10.7.0.6-in"));
+    await().until(() -> bird.ask("show protocols all p_watched").contains(FLOOD + " exported"));
   }
 }

@@ -2,12 +2,12 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.net.Cidr;
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.routing.Route;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,8 +27,8 @@ class Ipv6OnlyIT {
 
   @Test
   void node_hasASession_andIsDroppedAfterTheHoldTimeWhenItFallsSilent() {
-    assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
-    assumeTrue(Bird.isInstalled(), "install Debian's bird2");
+    Prerequisites.require(RealFrr.isInstalled(), "install Debian's frr");
+    Prerequisites.require(Bird.isInstalled(), "install Debian's bird2");
     try (Namespace node = new Namespace("node6");
         Namespace lan = new Namespace("lan6")) {
       node.ip("link add e0 type veth peer name e0 netns " + lan.name);

@@ -2,13 +2,13 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.config.BgpPeer;
 import io.herald.model.net.Cidr;
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.routing.Route;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +39,7 @@ class LeavingIT {
 
   @BeforeEach
   void start() {
-    assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
+    Prerequisites.require(RealFrr.isInstalled(), "install Debian's frr");
     node = new Namespace("leaving");
     lan = new Namespace("staying");
     node.ip("link add e0 type veth peer name e0 netns " + lan.name);

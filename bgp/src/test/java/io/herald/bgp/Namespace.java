@@ -1,8 +1,6 @@
 package io.herald.bgp;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.herald.model.testing.TestProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,17 +27,9 @@ final class Namespace implements AutoCloseable {
 
   /** Starts a program that runs until it is stopped, with its output in {@code log}. */
   Process start(Path log, String command) {
-    try {
-      Process process =
-          new ProcessBuilder(inside(command))
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-              .start();
-      started.add(process);
-      return process;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Process process = TestProcess.of(inside(command)).start(log);
+    started.add(process);
+    return process;
   }
 
   /**
@@ -72,17 +62,8 @@ final class Namespace implements AutoCloseable {
   record Output(int status, String text) {}
 
   static Output output(List<String> command) {
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      String text =
-          new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-      return new Output(process.waitFor(20, TimeUnit.SECONDS) ? process.exitValue() : -1, text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    var result = TestProcess.of(command).run();
+    return new Output(result.exit(), result.output().strip());
   }
 
   /** Kills a process, and waits until it has exited. */

@@ -2,17 +2,16 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.routing.Route;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +85,7 @@ class OwnFrrIT {
 
   @BeforeEach
   void start() throws IOException {
-    assumeTrue(RealFrr.has("frr-reload.py"), "install Debian's frr-pythontools");
+    Prerequisites.require(RealFrr.has("frr-reload.py"), "install Debian's frr-pythontools");
     node = new Namespace("own");
     lan = new Namespace("beside");
     node.ip("link add e0 type veth peer name e0 netns " + lan.name);
@@ -170,7 +169,6 @@ class OwnFrrIT {
 
   private void awaitRoutes(String... prefixes) {
     await()
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () -> {
               String routes = router.ask("bgpd", "show bgp ipv4 unicast");
@@ -201,7 +199,6 @@ class OwnFrrIT {
       init("reload");
       awaitRoutes(THEIRS, HERALDS);
       await()
-          .atMost(Duration.ofSeconds(30))
           .untilAsserted(
               () -> {
                 assertThat(configuration()).containsAll(before);
@@ -244,9 +241,7 @@ class OwnFrrIT {
 
       init("restart");
       awaitRoutes(THEIRS);
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .untilAsserted(() -> assertThat(ofBgpd()).isEqualTo(before));
+      await().untilAsserted(() -> assertThat(ofBgpd()).isEqualTo(before));
       run("write.log", "vtysh -c write");
       // The other daemons received the route maps as well, where they have no effect.
       assertThat(saved()).doesNotContain(HERALDS).doesNotContain("neighbor 10.7.0.3");
@@ -274,13 +269,11 @@ class OwnFrrIT {
       herald.apply(ROUTING);
       init("start");
       await()
-          .atMost(Duration.ofSeconds(30))
           .untilAsserted(
               () ->
                   assertThat(configuration())
                       .contains("router bgp 64999", " neighbor 10.7.0.2 remote-as 65001"));
       await()
-          .atMost(Duration.ofSeconds(10))
           .until(() -> recorder.problem().contains("the FRR that runs on this node has AS 64999"));
     }
   }

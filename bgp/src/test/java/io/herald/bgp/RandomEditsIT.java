@@ -2,12 +2,12 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.config.BgpPeer;
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.testing.FixedSeeds;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -40,7 +40,8 @@ class RandomEditsIT {
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
   void editedFrr_equalsAFreshOne() {
-    assumeTrue(RealFrr.isInstalled() && Bird.isInstalled(), "install Debian's frr and bird2");
+    Prerequisites.require(
+        RealFrr.isInstalled() && Bird.isInstalled(), "install Debian's frr and bird2");
     long seed = FixedSeeds.seedOr(1);
     CompletableFuture.allOf(
             IntStream.range(0, RACKS)

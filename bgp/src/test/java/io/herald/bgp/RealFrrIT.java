@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.herald.model.config.BgpPeer;
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class RealFrrIT {
 
   @BeforeAll
   static void start() {
-    assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
+    Prerequisites.require(RealFrr.isInstalled(), "install Debian's frr");
     node = new Namespace("frr");
     node.ip("link add e0 type veth peer name e1");
     node.ip("addr add 10.3.0.1/24 dev e0");
@@ -184,10 +185,9 @@ class RealFrrIT {
       router.apply(RoutingCases.ALL.get("plain"));
       await()
           .during(Duration.ofMillis(300))
-          .atMost(Duration.ofSeconds(10))
           .until(() -> real.hasVisitor("bgpd") && !configuration().contains("64512"));
       real.ask("bgpd", "configure terminal", "router bgp 64999");
-      await().atMost(Duration.ofSeconds(5)).until(() -> !recorder.problem().isEmpty());
+      await().until(() -> !recorder.problem().isEmpty());
       assertThat(recorder.problem()).contains("BGPPeer tor: spec.myASN is 64512", "has AS 64999");
       assertThat(configuration()).doesNotContain("64512");
     } finally {

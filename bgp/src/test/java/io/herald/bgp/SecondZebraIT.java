@@ -2,9 +2,9 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class SecondZebraIT {
 
   @Test
   void routesOfTheNodesOwnFrr_stayWhenItStartsAndEnds() throws Exception {
-    assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
+    Prerequisites.require(RealFrr.isInstalled(), "install Debian's frr");
     try (Namespace node = new Namespace("second")) {
       Process zebra = startZebra(node);
       Path changes = folder.resolve("routes.log");
@@ -39,9 +39,7 @@ class SecondZebraIT {
 
       assertThat(node.ip("route show")).contains("default via", "198.51.100.0/24");
       node.ip("route add 203.0.113.0/24 via 10.3.0.2");
-      await()
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> Files.readString(changes).contains("203.0.113.0/24"));
+      await().until(() -> Files.readString(changes).contains("203.0.113.0/24"));
       assertThat(Files.readString(changes)).doesNotContain("Deleted");
     }
   }
@@ -52,14 +50,11 @@ class SecondZebraIT {
    */
   @Test
   void routesOfTheNodesOwnFrr_stayWhenThePodStops() throws Exception {
-    assumeTrue(RealFrr.isInstalled(), "install Debian's frr");
+    Prerequisites.require(RealFrr.isInstalled(), "install Debian's frr");
     try (Namespace node = new Namespace("second")) {
       Process zebra = startZebra(node);
       Process bgpd = start(node, "bgpd");
-      await()
-          .atMost(Duration.ofSeconds(20))
-          .ignoreExceptions()
-          .until(() -> ask("show zebra client summary").contains("bgp"));
+      await().ignoreExceptions().until(() -> ask("show zebra client summary").contains("bgp"));
 
       // Containers with the same delay stop in any order, so the test uses the worse order.
       for (Process process :
@@ -82,10 +77,7 @@ class SecondZebraIT {
     node.start(folder.resolve("routes.log"), "ip monitor route");
     Namespace.run(List.of("chown", "frr:frr", folder.toString()));
     Process zebra = start(node, "zebra");
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .ignoreExceptions()
-        .until(() -> ask("show ip route").contains("198.51.100.0/24"));
+    await().ignoreExceptions().until(() -> ask("show ip route").contains("198.51.100.0/24"));
     return zebra;
   }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.herald.commands.FakeCluster.Answer;
+import io.herald.model.testing.TestProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -59,14 +59,15 @@ class LauncherIT {
   private String herald(String... arguments) throws Exception {
     var command = new ArrayList<>(List.of(new File("../bin/herald").getAbsolutePath()));
     command.addAll(List.of(arguments));
-    var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-    builder.environment().put("XDG_CACHE_HOME", folder.toString());
-    builder.environment().put("HERALD_JAVA_OPTIONS", "-Xlog:class+load:file=classes.log");
-    builder.environment().remove("JAVA_TOOL_OPTIONS");
-    var process = builder.start();
-    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isLessThan(2);
-    return output;
+    var program =
+        TestProcess.of(command)
+            .in(folder)
+            .with("XDG_CACHE_HOME", folder.toString())
+            .with("HERALD_JAVA_OPTIONS", "-Xlog:class+load:file=classes.log");
+    program.environment().remove("JAVA_TOOL_OPTIONS");
+    var result = program.run();
+    assertThat(result.exit()).as(result.output()).isLessThan(2);
+    return result.output();
   }
 
   private static void chmod(Path path, String permissions) throws IOException {

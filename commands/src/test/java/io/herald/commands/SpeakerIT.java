@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import io.herald.bootstrap.downing.Downing;
 import io.herald.model.testing.FreePorts;
+import io.herald.model.testing.TestProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -85,9 +86,7 @@ class SpeakerIT {
 
   private Process start(int number, Map<String, String> more) throws IOException {
     // The working directory is not the repository, because the launcher must work from anywhere.
-    var builder = new ProcessBuilder(new File("../bin/herald").getAbsolutePath(), "speaker");
-    builder.directory(folder.toFile()).redirectErrorStream(true);
-    builder.redirectOutput(folder.resolve(number + ".log").toFile());
+    var builder = TestProcess.of(new File("../bin/herald").getAbsolutePath(), "speaker").in(folder);
     var environment = builder.environment();
     environment.put("HERALD_NODE_NAME", "node-" + number);
     environment.put("HERALD_NETWORK_HOST", host(number));
@@ -98,7 +97,7 @@ class SpeakerIT {
     environment.put("HERALD_KUBERNETES_ENABLED", "false");
     environment.put("HERALD_LAB_WIRE_ENABLED", "false");
     environment.putAll(more);
-    var process = builder.start();
+    var process = builder.start(folder.resolve(number + ".log"));
     processes.add(process);
     return process;
   }

@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.model.api.ClusterListener;
 import io.herald.model.snapshot.ClusterSnapshot;
-import java.nio.file.Files;
+import io.herald.model.testing.TestProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -116,19 +116,15 @@ class ForeignTextTest {
 
   /** Returns the output of a reader that runs with the image's JVM options. */
   private static String seen(FakeApiServer server, Path directory) throws Exception {
-    Process reader =
-        new ProcessBuilder(
-                List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "@" + FLAGS,
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    Reader.class.getName(),
-                    server.kubeconfig(directory).toString()))
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("out").toFile())
-            .start();
-    assertThat(reader.waitFor(3, TimeUnit.MINUTES)).isTrue();
-    return Files.readString(directory.resolve("out"));
+    return TestProcess.of(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@" + FLAGS,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Reader.class.getName(),
+                server.kubeconfig(directory).toString()))
+        .run()
+        .output();
   }
 }

@@ -123,7 +123,19 @@ public final class ClusterApi implements AutoCloseable {
    */
   public AutoCloseable watch(
       String path, Selection selection, BiConsumer<String, ObjectNode> listener) {
-    var watching = new Watching(path, selection, listener);
+    return watch(path, selection, () -> {}, listener);
+  }
+
+  /**
+   * Watches a collection, and runs {@code onRestart} before each full list. Clear cached objects
+   * there, because deletions during a disconnection are not reported.
+   */
+  public AutoCloseable watch(
+      String path,
+      Selection selection,
+      Runnable onRestart,
+      BiConsumer<String, ObjectNode> listener) {
+    var watching = new Watching(path, selection, onRestart, listener);
     var thread = new Thread(watching, "watch " + path);
     thread.setDaemon(true);
     thread.start();
@@ -133,13 +145,19 @@ public final class ClusterApi implements AutoCloseable {
   private final class Watching implements Runnable, AutoCloseable {
     private final String path;
     private final Selection selection;
+    private final Runnable onRestart;
     private final BiConsumer<String, ObjectNode> listener;
     private volatile boolean closed;
     private volatile @Nullable WatchCall call;
 
-    Watching(String path, Selection selection, BiConsumer<String, ObjectNode> listener) {
+    Watching(
+        String path,
+        Selection selection,
+        Runnable onRestart,
+        BiConsumer<String, ObjectNode> listener) {
       this.path = path;
       this.selection = selection;
+      this.onRestart = onRestart;
       this.listener = listener;
     }
 
@@ -147,6 +165,7 @@ public final class ClusterApi implements AutoCloseable {
     public void run() {
       while (!closed) {
         try {
+          onRestart.run();
           follow(list(path, item -> listener.accept("ADDED", item)));
         } catch (ApiException | IOException | RuntimeException e) {
           // The server or close() ended the watch. The pause avoids a busy loop while the server is

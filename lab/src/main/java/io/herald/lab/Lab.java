@@ -5,6 +5,7 @@ import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.control.Controllers;
 import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.fault.Rig;
+import io.herald.lab.fault.RigObserver;
 import io.herald.lab.kubeproxy.KubeProxy;
 import io.herald.lab.network.AddressPlan;
 import io.herald.lab.network.Daemon;
@@ -138,7 +139,9 @@ public final class Lab implements Rig, AutoCloseable {
     LabDirectory.sweep();
     var opened = new Opened();
     try {
-      return new Lab(options, opened);
+      var lab = new Lab(options, opened);
+      RigObserver.startAll(lab).forEach(opened::add);
+      return lab;
     } catch (RuntimeException e) {
       opened.closeAfter(e);
       throw e;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.herald.lab.cli.LabCommand;
 import io.herald.lab.demo.DemoCommand;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TestProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +95,7 @@ class LabDeathIT {
    * their children inherit that. Without {@code env}, a lab that these tests start from such a job
    * would never receive Ctrl-C.
    */
-  private static ProcessBuilder builder(Class<?> command, String... arguments) {
+  private static TestProcess builder(Class<?> command, String... arguments) {
     var line = new ArrayList<>(List.of("/usr/bin/env", "--default-signal=INT"));
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // The scripts in bin/ use the same options.
@@ -102,13 +103,12 @@ class LabDeathIT {
     line.add("-Dlogback.configurationFile=io/herald/lab/logback.xml");
     line.addAll(List.of("-cp", System.getProperty("java.class.path"), command.getName()));
     line.addAll(List.of(arguments));
-    return new ProcessBuilder(line).redirectErrorStream(true);
+    return TestProcess.of(line);
   }
 
   private static void signal(Process process, String signal)
       throws IOException, InterruptedException {
-    var kill = new ProcessBuilder("kill", "-" + signal, "" + process.pid()).start();
-    assertThat(kill.waitFor(1, TimeUnit.MINUTES)).isTrue();
+    TestProcess.of("kill", "-" + signal, "" + process.pid()).run();
   }
 
   private static void awaitNothingLeft(String id) {

@@ -8,6 +8,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.Opened;
 import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.fault.Rig;
+import io.herald.lab.fault.RigObserver;
 import io.herald.lab.network.AddressPlan;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.HostAddresses;
@@ -126,7 +127,9 @@ public final class RealCluster implements Rig, AutoCloseable {
     LabDirectory.sweep();
     var opened = new Opened();
     try {
-      return new RealCluster(options, opened);
+      var cluster = new RealCluster(options, opened);
+      RigObserver.startAll(cluster).forEach(opened::add);
+      return cluster;
     } catch (RuntimeException e) {
       opened.closeAfter(e);
       throw e;

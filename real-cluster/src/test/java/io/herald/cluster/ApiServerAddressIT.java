@@ -1,7 +1,6 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.network.ProgramResult;
 import java.nio.file.Path;
@@ -41,7 +40,7 @@ class ApiServerAddressIT {
   @Test
   void address_servesClientsOutside_survivesItsNode_andDoctorWarnsIfKubeProxyUsesIt(
       @TempDir Path folder) {
-    assumeTrue(SharedCluster.obstacle().isEmpty(), () -> SharedCluster.obstacle().orElseThrow());
+    SharedCluster.requirePrerequisites();
     try (var herald = TestCluster.start(ClusterOptions.usual().withControlPlaneOnNodes())) {
       var cluster = herald.cluster();
       herald.applyManifests(TestCluster.BASE);

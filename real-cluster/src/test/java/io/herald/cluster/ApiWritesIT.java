@@ -7,6 +7,7 @@ import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.TimeBounds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +96,7 @@ class ApiWritesIT {
   }
 
   @Test
+  @Tag("timed")
   void slowWrites_addressOfALocalServiceFollowsItsPod() {
     var nodes = cluster.nodes();
     herald.service("local", "moving", "externalTrafficPolicy: Local");
@@ -109,7 +112,11 @@ class ApiWritesIT {
     Figures.print("writes take 3.0 s, a Local Service's pod moves", losses(slow));
 
     // An address that fails to move loses every request after the old pod has terminated.
-    assertThat(slow.lost()).as("%s", slow).isLessThan(usual.lost() + 4 * REQUESTS_PER_SECOND);
+    TimeBounds.check(
+        () ->
+            assertThat(slow.lost())
+                .as("%s", slow)
+                .isLessThan(usual.lost() + 4 * REQUESTS_PER_SECOND));
     assertThat(herald.awaitAnnouncer(address)).isEqualTo(nodes.get(0));
   }
 

@@ -2,9 +2,10 @@ package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.invariants.ExpectedFaults;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,6 +92,7 @@ class BadUpdateIT {
   }
 
   @Test
+  @ExpectedFaults({ExpectedFaults.EXIT, "HERALD_LOG_LEVEL"})
   void wrongSetting_afterTwoAttempts_isUndoneAsDoctorSays(@TempDir Path folder) {
     var terminal = new Terminal(herald.cluster(), folder);
     setWrongLogLevel();
@@ -118,6 +120,7 @@ class BadUpdateIT {
   }
 
   @Test
+  @ExpectedFaults(ExpectedFaults.MISSING_PERMISSION)
   void manifestsWithoutThePermissionForTheLease_areUndoneByTheInstaller(@TempDir Path folder) {
     var terminal = new Terminal(herald.cluster(), folder);
     terminal.succeed(
@@ -133,6 +136,7 @@ class BadUpdateIT {
   }
 
   @Test
+  @ExpectedFaults(ExpectedFaults.MISSING_PERMISSION)
   void updateThatRemovesThePermissionForTheLease_replacesNoOther_untilItIsBack(
       @TempDir Path folder) {
     var terminal = new Terminal(herald.cluster(), folder);
@@ -179,7 +183,7 @@ class BadUpdateIT {
 
   /** Installs Herald with FRR, and waits until the router has this many routes to the Service. */
   private void useBgp(int routes) throws IOException {
-    assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    Prerequisites.require(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
     herald.cluster().load(TestCluster.FRR_IMAGE);
     var router = herald.router(1);
     herald.kubectl("apply -k target/manifests/overlays/bgp");

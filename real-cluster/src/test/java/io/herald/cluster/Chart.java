@@ -2,11 +2,10 @@ package io.herald.cluster;
 
 import io.herald.lab.Checkout;
 import io.herald.lab.Kubectl;
-import io.herald.lab.network.LabException;
 import io.herald.lab.network.ProgramResult;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.herald.model.testing.TestProcess;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,16 +32,7 @@ final class Chart {
 
   /** Runs a program to completion. */
   static ProgramResult run(String... command) {
-    try {
-      var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return new ProgramResult(process.waitFor(), output);
-    } catch (IOException e) {
-      throw new LabException("cannot run " + command[0], e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new LabException("interrupted while " + command[0] + " ran", e);
-    }
+    var result = TestProcess.of(command).timeout(Duration.ofMinutes(15)).run();
+    return new ProgramResult(result.exit(), result.output());
   }
 }

@@ -1,9 +1,9 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,10 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ChartDhcpIT {
   @Test
   void pool_isCreatedWithItsCrd_andLeftAloneByUpgrades(@TempDir Path folder) {
-    assumeTrue(Programs.installed().isPresent(), "run real-cluster/programs/install first");
+    Prerequisites.require(
+        Programs.installed().isPresent(), "run real-cluster/programs/install first");
     try (var cluster = RealCluster.start(ClusterOptions.withoutNodes(""))) {
       var helm = Chart.helm(cluster.controlPlane().kubeconfig());
-      assumeTrue(helm.isPresent(), Chart.MISSING);
+      Prerequisites.require(helm.isPresent(), Chart.MISSING);
       var chart = Chart.script("chart", "--to", folder.toString()).orThrow("bin/chart").strip();
       var install =
           ("upgrade --install herald "

@@ -1,10 +1,10 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +40,8 @@ class ChartIT {
 
   @BeforeEach
   void startRegistry() throws IOException {
-    assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
-    assumeTrue(Files.exists(LoopbackRegistry.PROGRAM), "install docker-registry first");
+    Prerequisites.require(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    Prerequisites.require(Files.exists(LoopbackRegistry.PROGRAM), "install docker-registry first");
     terminal = Terminal.inCopy(herald.cluster(), folder.resolve("herald")).withHelm();
     release = folder.resolve("herald/target/release");
     registry = new LoopbackRegistry(folder);

@@ -1,7 +1,6 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -12,6 +11,7 @@ import io.herald.lab.Checkout;
 import io.herald.lab.Kubectl;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.ProgramResult;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,10 +44,10 @@ final class ChartTest {
   @BeforeAll
   static void makeChart() {
     var found = Chart.helm(Checkout.file("real-cluster/target/no-kubeconfig"));
-    assumeTrue(found.isPresent(), Chart.MISSING);
+    Prerequisites.require(found.isPresent(), Chart.MISSING);
     helm = found.orElseThrow();
     var made = Chart.script("chart", "--to", FOLDER);
-    assumeTrue(made.exit() != 69, made.output());
+    Prerequisites.require(made.exit() != 69, made.output());
     made.orThrow("bin/chart");
   }
 
@@ -270,7 +270,7 @@ final class ChartTest {
   @Test
   void builtChart_referencesTheBuiltImage() throws IOException {
     var base = Checkout.file(TestCluster.BASE).resolve("daemonset.yaml");
-    assumeTrue(Files.exists(base), "run bin/image first");
+    Prerequisites.require(Files.exists(base), "run bin/image first");
     var file = Chart.script("chart", "--built", "--to", FOLDER).orThrow("bin/chart").strip();
     var made =
         Json.readAll(

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the README's first commands in a typical container: as root, with few capabilities. */
 @NeedsRoot
 @Tag("io")
+@Tag("tools")
 final class ContainerTest {
   /** The container cannot create further namespaces, whether user namespaces or others. */
   private static final String CONTAINER =

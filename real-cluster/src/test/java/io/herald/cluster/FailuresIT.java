@@ -9,6 +9,7 @@ import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.TimeBounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,13 +63,15 @@ class FailuresIT {
    * key is deleted too, and a new speaker with a different key could not join the last one.
    */
   @Test
+  @Tag("timed")
   void allSpeakersDeletedAtOnce_addressIsAnsweredThroughout_andNoConnectionIsCut()
       throws IOException {
     var owner = serve();
     try (var held = HeldConnections.open(herald.cluster().clientHost(), ADDRESS, 80)) {
       herald.kubectl("-n herald-system delete secret herald-speakers --ignore-not-found");
       var result = answersWhile(herald::replaceSpeakers);
-      assertThat(result.longestGapMillis()).as("%s", result).isLessThan(OUTAGE_MILLIS);
+      TimeBounds.check(
+          () -> assertThat(result.longestGapMillis()).as("%s", result).isLessThan(OUTAGE_MILLIS));
       assertThat(held.cut()).as("connections cut").isZero();
     }
     assertThat(herald.awaitAnnouncer(ADDRESS)).isEqualTo(owner);
@@ -87,6 +90,7 @@ class FailuresIT {
   }
 
   @Test
+  @Tag("timed")
   void nodePartitioned_anotherAnswersAndNothingMovesWhenItIsBack() {
     var owner = serve();
     var result =
@@ -95,7 +99,7 @@ class FailuresIT {
               owner.host().isolate();
               awaitAnotherThan(owner);
             });
-    assertThat(result.longestGapMillis()).isLessThan(OUTAGE_MILLIS);
+    TimeBounds.check(() -> assertThat(result.longestGapMillis()).isLessThan(OUTAGE_MILLIS));
     var next = herald.awaitAnnouncer(ADDRESS);
 
     owner.host().join();
@@ -122,6 +126,7 @@ class FailuresIT {
   /** A taint keeps the speaker off the node, but the workload's pod stays. */
   @Test
   @Tag("gate")
+  @Tag("timed")
   void nodeWithoutSpeaker_podsAreWithdrawnWhenItIsSilent_andRestoredAfterAPartition() {
     var owner = serve();
     var node = herald.cluster().nodes().stream().filter(n -> n != owner).findFirst().orElseThrow();
@@ -139,8 +144,8 @@ class FailuresIT {
 
       var withdrawal = awaitReadiness(node, "False", node.powerOff());
       System.out.println("a node without a speaker: pod marked after power-off in " + withdrawal);
-      assertThat(withdrawal).isLessThan(USERS_BOUND);
-      ServiceUsers.awaitNoLoss(herald.cluster().client(), ADDRESS, 80, USERS_BOUND);
+      TimeBounds.check(() -> assertThat(withdrawal).isLessThan(USERS_BOUND));
+      ServiceUsers.awaitNoLoss(herald.cluster().client(), ADDRESS, 80, TestCluster.WAIT_TIMEOUT);
     } finally {
       herald.kubectl("taint node " + node + " dedicated-");
       if (node.host().powered()) {
@@ -190,6 +195,7 @@ class FailuresIT {
    * The node is powered off and deleted. Its successor has the same name and a different address.
    */
   @Test
+  @Tag("timed")
   void nodePowersOffAndIsDeleted_anotherAnswers_andItsSuccessorIsAStandbyAgain() {
     // The reinstalled node gets all images, including those that were loaded twice.
     herald.cluster().load(TestCluster.IMAGE);
@@ -202,11 +208,13 @@ class FailuresIT {
               owner.powerOff();
               awaitAnotherThan(owner);
             });
-    assertThat(result.longestGapMillis()).isLessThan(OUTAGE_MILLIS);
+    TimeBounds.check(() -> assertThat(result.longestGapMillis()).isLessThan(OUTAGE_MILLIS));
     ServiceUsers.awaitNoLoss(client, ADDRESS, 80, TestCluster.WAIT_TIMEOUT);
-    assertThat(Duration.ofNanos(System.nanoTime() - begun))
-        .as("until no request met the dead node's pod")
-        .isLessThan(USERS_BOUND);
+    TimeBounds.check(
+        () ->
+            assertThat(Duration.ofNanos(System.nanoTime() - begun))
+                .as("until no request met the dead node's pod")
+                .isLessThan(USERS_BOUND));
     herald.kubectl("delete node " + owner);
     herald.cluster().readdress(owner, herald.cluster().addresses().node(50));
     owner.powerOn();
@@ -225,6 +233,7 @@ class FailuresIT {
    * saved state. The new server rejects all earlier tokens, as if they had expired.
    */
   @Test
+  @Tag("timed")
   void speakerKilledWithoutTheApiServer_othersAnswerForIt_andAllocationResumesLater() {
     var owner = serve();
     var cluster = herald.cluster();
@@ -242,7 +251,8 @@ class FailuresIT {
       // The kubelet refreshes the token of a running container when the kubelet starts.
       cluster.nodes().forEach(node -> cluster.machine(node).restart("kubelet"));
     }
-    assertThat(result.longestGapMillis()).as("%s", result).isLessThan(OUTAGE_MILLIS);
+    TimeBounds.check(
+        () -> assertThat(result.longestGapMillis()).as("%s", result).isLessThan(OUTAGE_MILLIS));
     assertThat(herald.awaitAnnouncer(ADDRESS)).isEqualTo(owner);
     herald.service("later", "web");
     assertThat(herald.awaitPage(herald.awaitAddress("later"))).startsWith("web-");

@@ -1,11 +1,11 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.Checkout;
 import io.herald.lab.network.ProgramResult;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,8 +136,9 @@ class InstallIT {
 
   @BeforeAll
   static void start() {
-    assumeTrue(Programs.installed().isPresent(), "run real-cluster/programs/install first");
-    assumeTrue(Files.exists(Checkout.file(TestCluster.BASE)), "run bin/image first");
+    Prerequisites.require(
+        Programs.installed().isPresent(), "run real-cluster/programs/install first");
+    Prerequisites.require(Files.exists(Checkout.file(TestCluster.BASE)), "run bin/image first");
     started = Optional.of(RealCluster.start(ClusterOptions.withoutNodes("")));
     terminal = new Terminal(started.orElseThrow(), folder);
     terminal
@@ -210,7 +211,7 @@ class InstallIT {
   @Test
   @Order(0)
   void load_bySsh_worksIfTheLoginShellIsZsh() {
-    assumeTrue(terminal.run("command -v zsh").succeeded(), "install zsh first");
+    Prerequisites.require(terminal.run("command -v zsh").succeeded(), "install zsh first");
 
     assertThat(terminal.succeed("LOGIN_SHELL=zsh copy/bin/load --built --ssh k3s"))
         .contains("k3s ctr --namespace k8s.io images label localhost/herald:1.2.3");

@@ -7,6 +7,7 @@ import io.herald.cluster.onepod.OnePod;
 import io.herald.cluster.spread.EchoConnections;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.Checkout;
+import io.herald.lab.invariants.ExpectedFaults;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -84,11 +85,13 @@ class InstallerIT {
 
   @Test
   @Tag("gate")
+  @ExpectedFaults(ExpectedFaults.EXIT)
   void edits_surviveAFailedUpgrade_andTheNextRun() {
     editsSurviveAFailedUpgrade("bin/install", "");
   }
 
   @Test
+  @ExpectedFaults(ExpectedFaults.EXIT)
   void withOnlyKubectl_installsUpgradesAndRollsBack_andKeepsTheEdits() {
     terminal.succeed(
         """
@@ -126,6 +129,7 @@ class InstallerIT {
   }
 
   @Test
+  @ExpectedFaults(ExpectedFaults.EXIT)
   void edits_surviveAnUpgradeThatIsUndoneByHand() {
     assertThat(terminal.succeed("bin/install " + RANGES)).contains("keep TCP connections");
     edit();

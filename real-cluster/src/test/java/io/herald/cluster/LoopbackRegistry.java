@@ -3,6 +3,7 @@ package io.herald.cluster;
 import io.herald.lab.Checkout;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.model.testing.FreePorts;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -28,10 +29,7 @@ final class LoopbackRegistry implements AutoCloseable {
             .formatted(folder.resolve("data"), host());
     var file = Files.writeString(folder.resolve("config.yml"), configuration);
     process =
-        new ProcessBuilder(PROGRAM.toString(), "serve", file.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("log").toFile())
-            .start();
+        TestProcess.of(PROGRAM.toString(), "serve", file.toString()).start(folder.resolve("log"));
     TestCluster.poll("the registry", () -> Optional.of(this).filter(LoopbackRegistry::listens));
   }
 

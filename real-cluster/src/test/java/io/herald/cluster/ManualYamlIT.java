@@ -1,12 +1,12 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.Checkout;
 import io.herald.lab.Kubectl;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,9 +34,11 @@ final class ManualYamlIT {
 
   @BeforeAll
   static void start(@TempDir Path charts) {
-    assumeTrue(SharedCluster.obstacle().isEmpty(), () -> SharedCluster.obstacle().orElseThrow());
-    assumeTrue(Programs.installedBy("real-cluster/helm/install").isPresent(), Chart.MISSING);
-    assumeTrue(Chart.run("sh", "-c", "command -v go").succeeded(), "Flux's CRDs need Go");
+    SharedCluster.requirePrerequisites();
+    Prerequisites.require(
+        Programs.installedBy("real-cluster/helm/install").isPresent(), Chart.MISSING);
+    Prerequisites.require(
+        Chart.run("sh", "-c", "command -v go").succeeded(), "Flux's CRDs need Go");
     chart = Chart.script("chart", "--to", charts.toString()).orThrow("bin/chart").strip();
     cluster = RealCluster.start(ClusterOptions.withoutNodes(""));
     helm = Chart.helm(cluster.controlPlane().kubeconfig()).orElseThrow();

@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.commands.HeraldCommand;
 import io.herald.lab.Checkout;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.invariants.ExpectedFaults;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what clients notice of an operator's mistakes, and what Herald reports about them. */
 @OnCluster
+@ExpectedFaults(ExpectedFaults.INVALID_CONFIGURATION)
 class MistakesIT {
   private static final String WEB = "192.168.1.210";
   private static final String POOL =
@@ -49,8 +52,9 @@ class MistakesIT {
   @BeforeEach
   void serve() throws IOException {
     page =
-        new ProcessBuilder(
+        TestProcess.of(
                 Checkout.file("bin/kubectl-herald").toString(), "ui", "--port=0", kubeconfig())
+            .errorsToConsole()
             .start();
     herald.pool(WEB + "-192.168.1.219");
     herald.web("web", 3);
@@ -324,6 +328,7 @@ class MistakesIT {
   }
 
   @Test
+  @ExpectedFaults(ExpectedFaults.MISSING_PERMISSION)
   void lossyLink_blockedPort_andLostPermissions_areReported() {
     var node = nodes.get(1);
     drop(node, "udp dport 7946 numgen inc mod 7 == 0");

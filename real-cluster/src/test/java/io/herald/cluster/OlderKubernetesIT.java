@@ -1,11 +1,11 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.Checkout;
 import io.herald.lab.Kubectl;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,9 +33,11 @@ class OlderKubernetesIT {
   @MethodSource("versions")
   void readme_overMetalLbLeftovers_worksWithKubectlAndHelmAndBack(
       String version, @TempDir Path folder) throws IOException {
-    assumeTrue(Programs.installed().isPresent(), "run real-cluster/programs/install first");
-    assumeTrue(Chart.run("sh", "-c", "command -v micromamba").succeeded(), "needs micromamba");
-    assumeTrue(Files.exists(Checkout.file(TestCluster.BASE)), "run bin/image first");
+    Prerequisites.require(
+        Programs.installed().isPresent(), "run real-cluster/programs/install first");
+    Prerequisites.require(
+        Chart.run("sh", "-c", "command -v micromamba").succeeded(), "needs micromamba");
+    Prerequisites.require(Files.exists(Checkout.file(TestCluster.BASE)), "run bin/image first");
     try (var cluster = RealCluster.start(ClusterOptions.withoutNodes(version))) {
       var definitions = Files.readString(Checkout.file(LEFT + "definitions.yaml"));
       // Helm also uses "create". A later "apply" keeps the fields that it did not write.

@@ -6,10 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * A test class whose constructor or methods take the shared {@link TestCluster}. It is skipped,
- * with the reason, if no cluster can be started.
- */
+/** A test class whose constructor or methods take the shared {@link TestCluster}. */
 @Inherited
 @Tag("cluster")
 @Retention(RetentionPolicy.RUNTIME)
@@ -18,8 +15,6 @@ public @interface OnCluster {
   /** Whether Herald is installed before each test. Otherwise the tests install what they need. */
   boolean installed() default true;
 
-  /**
-   * The minimum number of nodes. The cluster has as many as the first class of its suite requests.
-   */
+  /** The minimum number of nodes. A shared cluster that has fewer is replaced. */
   int nodes() default 3;
 }

@@ -60,8 +60,18 @@ class OnePodIT extends TrafficFixture {
   @Order(1)
   @Tag("gate")
   void podsNodeReboots_everyConnectionIsReset_andTheAddressReturns() {
+    reboot(8);
+  }
+
+  @Test
+  @Order(1)
+  void podsNodeIsOffForLong_everyConnectionIsReset_andTheAddressReturns() {
+    reboot(30, 75);
+  }
+
+  private void reboot(int... outages) {
     start();
-    for (int seconds : List.of(8, 30, 75)) {
+    for (int seconds : outages) {
       try (var clients = open(both(), CLIENTS)) {
         long off = c.powerOff();
         if (seconds == 30) {

@@ -9,6 +9,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.probe.HeldConnections;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -327,12 +328,11 @@ class OperatorIT {
 
   private void assertLivePageWorks(Path kubeconfig) throws Exception {
     var program =
-        new ProcessBuilder(
+        TestProcess.of(
                 Checkout.file("bin/kubectl-herald").toString(),
                 "ui",
                 "--port=0",
                 "--kubeconfig=" + kubeconfig)
-            .redirectErrorStream(true)
             .start();
     try (var output = program.inputReader(StandardCharsets.UTF_8)) {
       var line = String.valueOf(output.readLine());

@@ -6,6 +6,7 @@ import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.router.BgpRouter;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,7 +62,7 @@ class RoutedServicesIT {
 
   @Test
   void example_isReachedThroughTheRouter_viaEveryNode() throws IOException {
-    Assumptions.assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    Prerequisites.require(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
     herald.cluster().load(TestCluster.FRR_IMAGE);
     install("target/manifests/overlays/bgp");
     assertRouted();
@@ -74,7 +74,7 @@ class RoutedServicesIT {
   @Test
   @Tag("gate")
   void chart_withFrr_servesTheExample(@TempDir Path folder) throws IOException {
-    Assumptions.assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    Prerequisites.require(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
     var terminal = Terminal.inCopy(herald.cluster(), folder).withHelm().onClient();
     herald.cluster().load(TestCluster.FRR_IMAGE);
     herald.uninstall();

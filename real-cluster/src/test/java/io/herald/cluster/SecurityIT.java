@@ -7,8 +7,8 @@ import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Pages;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -96,12 +96,10 @@ class SecurityIT {
     long begun = System.nanoTime();
 
     var silence =
-        new ProcessBuilder(herald.cluster().machine(node).inside(List.of("bash", "-c", SILENCE)))
-            .redirectErrorStream(true);
+        TestProcess.of(herald.cluster().machine(node).inside(List.of("bash", "-c", SILENCE)));
     silence.environment().put("POD", Json.text(pod, "status", "podIP"));
     silence.environment().put("SPEAKERS", speakers);
-    var running = silence.start();
-    var opened = new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    var opened = silence.run().output();
 
     var result = probe.stop();
     assertThat(opened.lines()).as("connections").hasSize(4).containsOnly("1500");
@@ -211,20 +209,15 @@ class SecurityIT {
             .strip();
     var server =
         herald.kubectl("config view --minify -o jsonpath={.clusters[0].cluster.server}").strip();
-    try {
-      var patch =
-          new ProcessBuilder(
-                  "curl",
-                  "-sk",
-                  "-XPATCH",
-                  "-HAuthorization: Bearer " + token,
-                  "-HContent-Type: application/merge-patch+json",
-                  "-d{\"status\":{\"conditions\":[]}}",
-                  server + "/api/v1/namespaces/default/services/guarded/status")
-              .start();
-      return new String(patch.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return TestProcess.of(
+            "curl",
+            "-sk",
+            "-XPATCH",
+            "-HAuthorization: Bearer " + token,
+            "-HContent-Type: application/merge-patch+json",
+            "-d{\"status\":{\"conditions\":[]}}",
+            server + "/api/v1/namespaces/default/services/guarded/status")
+        .run()
+        .output();
   }
 }

@@ -1,8 +1,7 @@
 package io.herald.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.herald.lab.Checkout;
+import io.herald.model.testing.Prerequisites;
 import java.nio.file.Files;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -26,9 +25,12 @@ final class SharedCluster
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-    return obstacle()
-        .map(ConditionEvaluationResult::disabled)
-        .orElse(ConditionEvaluationResult.enabled("everything is there"));
+    var obstacle = obstacle();
+    return Prerequisites.condition(obstacle.isEmpty(), obstacle.orElse(""));
+  }
+
+  static void requirePrerequisites() {
+    obstacle().ifPresent(advice -> Prerequisites.require(false, advice));
   }
 
   /** Returns the reason why no cluster can start on this machine. */
@@ -41,7 +43,7 @@ final class SharedCluster
     }
     return Files.exists(TestCluster.IMAGE) && Files.exists(Checkout.file(TestCluster.BASE))
         ? Optional.empty()
-        : Optional.of("run bin/image first");
+        : Optional.of("build the image with -Pimage or bin/image");
   }
 
   @Override
@@ -57,9 +59,7 @@ final class SharedCluster
   @Override
   public void beforeEach(ExtensionContext context) {
     var wanted = wanted(context);
-    assertThat(cluster(context).cluster().nodes())
-        .as("the nodes of this class's suite")
-        .hasSizeGreaterThanOrEqualTo(wanted.nodes());
+
     cluster(context).clean();
     if (wanted.installed()) {
       cluster(context).installAnew();
@@ -80,11 +80,13 @@ final class SharedCluster
   }
 
   private static TestCluster cluster(ExtensionContext context) {
-    return context
-        .getRoot()
-        .getStore(Namespace.create(SharedCluster.class))
-        .getOrComputeIfAbsent(
-            "cluster", key -> TestCluster.start(nodes(context)), TestCluster.class);
+    var store = context.getRoot().getStore(Namespace.create(SharedCluster.class));
+    var running = store.get("cluster", TestCluster.class);
+    if (running != null && running.cluster().nodes().size() < nodes(context)) {
+      store.remove("cluster", TestCluster.class).close();
+    }
+    return store.getOrComputeIfAbsent(
+        "cluster", key -> TestCluster.start(nodes(context)), TestCluster.class);
   }
 
   /** The system property gives a class more nodes than it needs. */

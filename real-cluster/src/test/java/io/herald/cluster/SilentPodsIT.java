@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.cluster.spread.OpenConnections.Outcome;
 import io.herald.cluster.spread.Target;
+import io.herald.lab.ServiceUsers;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.network.AddressPlan;
@@ -12,6 +13,7 @@ import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.TimeBounds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +45,7 @@ class SilentPodsIT extends TrafficFixture {
   @Test
   @Order(0)
   @Tag("gate")
+  @Tag("timed")
   void anotherNodesTunnelIsDown_itsPodIsSkippedAndNamed_untilItReturns() {
     installAsTheReadmeSays();
     settle();
@@ -65,6 +68,7 @@ class SilentPodsIT extends TrafficFixture {
 
   @Test
   @Order(1)
+  @Tag("timed")
   void announcingNodesTunnelFailsSoonAfterAnother_onlyItsOwnPodServes_andNothingMoves() {
     installAsTheReadmeSays();
     settle();
@@ -103,15 +107,15 @@ class SilentPodsIT extends TrafficFixture {
             .client()
             .start(ProbeSpec.tcp(CLUSTER_ADDRESS, Target.ECHO_PORT).every(25).timeout(950));
     // The first results can favor one pod by chance.
-    pause(5000);
-    await()
-        .during(Duration.ofSeconds(10))
-        .atMost(Duration.ofSeconds(12))
-        .until(() -> !skipsPods(a));
+    pause(7000);
+    await().during(Duration.ofSeconds(10)).failFast(() -> skipsPods(a)).until(() -> !skipsPods(a));
     var result = requests.stop();
     Figures.print(
         "all pods drop " + percent + "% of the SYNs",
         "%d of %d requests failed".formatted(result.lost(), result.sent()));
+    assertThat(result.lost())
+        .as("the fault drops SYNs")
+        .isGreaterThan(result.sent() * percent / 200);
   }
 
   @Test
@@ -164,7 +168,7 @@ class SilentPodsIT extends TrafficFixture {
             await().untilAsserted(() -> assertThat(command("doctor")).contains("ProbesFiltered"));
             await()
                 .during(Duration.ofSeconds(25))
-                .atMost(Duration.ofSeconds(35))
+                .failFast(() -> !announcers().equals(Set.of(a)))
                 .until(() -> announcers().equals(Set.of(a)));
           } finally {
             remove.run();
@@ -182,10 +186,7 @@ class SilentPodsIT extends TrafficFixture {
     var repair = Fault.BROKEN_TUNNEL.inject(cluster, c);
     try {
       var requests = request(CLUSTER_ADDRESS);
-      await()
-          .during(Duration.ofSeconds(6))
-          .atMost(Duration.ofSeconds(8))
-          .until(() -> !skipsPods(a));
+      await().during(Duration.ofSeconds(6)).failFast(() -> skipsPods(a)).until(() -> !skipsPods(a));
       var result = requests.stop();
       assertThat(result.lost()).isGreaterThan(result.sent() / 6);
     } finally {
@@ -195,6 +196,7 @@ class SilentPodsIT extends TrafficFixture {
 
   @Test
   @Order(6)
+  @Tag("timed")
   void withSpreading_eachNodeSkipsThePodsThatItCannotReach() {
     targets = Target.ON_LAN;
     herald.useSpreadOverlay();
@@ -223,12 +225,19 @@ class SilentPodsIT extends TrafficFixture {
               + Figures.seconds(Duration.ofNanos(System.nanoTime() - begun)));
       Sleep.until(begun + Duration.ofSeconds(30).toNanos());
       var results = requests.stream().map(RunningProbe::stop).toList();
+      measured.forEach(
+          target ->
+              ServiceUsers.awaitNoLoss(
+                  cluster.client(), target.address(), Target.WEB_PORT, TestCluster.WAIT_TIMEOUT));
       for (int i = 0; i < results.size(); i++) {
         Figures.print(
             "the tunnel of %s is down, for %s".formatted(node, measured.get(i)),
             "%d of %d requests failed".formatted(results.get(i).lost(), results.get(i).sent()));
       }
-      assertThat(results).allSatisfy(result -> assertThat(result.lost()).isLessThan(MAX_LOST));
+      TimeBounds.check(
+          () ->
+              assertThat(results)
+                  .allSatisfy(result -> assertThat(result.lost()).isLessThan(MAX_LOST)));
     } finally {
       repair.run();
     }

@@ -1,18 +1,16 @@
 package io.herald.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.herald.lab.Checkout;
-import io.herald.lab.network.LabException;
 import io.herald.lab.network.ProgramResult;
+import io.herald.model.testing.Prerequisites;
+import io.herald.model.testing.TestProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A shell in which the manual's commands are run: in a checkout, with access to the cluster. */
 final class Terminal {
@@ -66,7 +64,7 @@ final class Terminal {
   /** Puts Helm on the search path, or skips the test if it has not been built. */
   Terminal withHelm() {
     var helm = Programs.installedBy("real-cluster/helm/install");
-    assumeTrue(helm.isPresent(), Chart.MISSING);
+    Prerequisites.require(helm.isPresent(), Chart.MISSING);
     succeed("ln -s '%s/helm' programs/".formatted(helm.orElseThrow()));
     return this;
   }
@@ -89,8 +87,7 @@ final class Terminal {
       command = cluster.clientHost().namespace().inside(command);
       kubeconfig = cluster.controlPlane().kubeconfigOn(cluster.clientHost());
     }
-    var shell = new ProcessBuilder(command).directory(folder.toFile());
-    shell.redirectErrorStream(true);
+    var shell = TestProcess.of(command).in(folder).timeout(Duration.ofMinutes(LIMIT_MINUTES));
     shell.environment().put("KUBECONFIG", kubeconfig.toString());
     shell
         .environment()
@@ -98,24 +95,7 @@ final class Terminal {
             "PATH",
             programs + File.pathSeparator + Programs.folder(),
             (own, ours) -> ours + File.pathSeparator + own);
-    try {
-      var output = Files.createTempFile(folder, ".output", "");
-      var process = shell.redirectOutput(output.toFile()).start();
-      process.getOutputStream().close();
-      var ended = process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES);
-      var text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
-      Files.delete(output);
-      if (!ended) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-        throw new LabException("this did not end: " + line + "\n" + text);
-      }
-      return new ProgramResult(process.exitValue(), text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new LabException("interrupted while this ran: " + line, e);
-    }
+    var result = shell.run();
+    return new ProgramResult(result.exit(), result.output());
   }
 }

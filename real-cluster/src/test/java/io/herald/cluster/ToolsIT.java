@@ -3,12 +3,13 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.bench.cli.BenchCommand;
+import io.herald.model.testing.TestProcess;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code bin/cluster} and {@code bin/bench cluster} as the manual describes them. */
@@ -54,21 +55,14 @@ class ToolsIT {
             "--watch=5");
 
     var client = herald.cluster().clientHost().namespace();
-    var process = new ProcessBuilder(client.inside(line)).redirectErrorStream(true).start();
 
-    try (var output = process.inputReader()) {
-      assertThat(output.lines().collect(Collectors.joining("\n")))
-          .contains("service-1: 192.168.1.21", "herald:0.6.0");
-    }
-    assertThat(process.waitFor()).isZero();
+    assertThat(TestProcess.of(client.inside(line)).timeout(Duration.ofMinutes(10)).run().orThrow())
+        .contains("service-1: 192.168.1.21", "herald:0.6.0");
   }
 
   @Test
   void cluster_runsItsSubcommands_andLeavesNothingAfterCtrlC() throws Exception {
-    var process =
-        new ProcessBuilder(java(ClusterCommand.class, "--nodes=1"))
-            .redirectErrorStream(true)
-            .start();
+    var process = TestProcess.of(java(ClusterCommand.class, "--nodes=1")).start();
     try (var output = process.inputReader()) {
       var id = "";
       for (var line = output.readLine(); id.isEmpty(); line = output.readLine()) {
@@ -81,7 +75,7 @@ class ToolsIT {
       assertThat(Chart.script("cluster", "power-off", "k8s-master", lab).orThrow("power-off"))
           .contains("k8s-master has no power");
 
-      new ProcessBuilder("kill", "-INT", "" + process.pid()).start().waitFor();
+      TestProcess.of("kill", "-INT", "" + process.pid()).run();
 
       assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(Path.of("/run/herald-lab", id)).doesNotExist();

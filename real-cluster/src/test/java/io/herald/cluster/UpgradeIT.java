@@ -1,7 +1,6 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.cluster.onepod.Clients;
 import io.herald.cluster.onepod.OnePod;
@@ -13,8 +12,9 @@ import io.herald.cluster.spread.Workload;
 import io.herald.lab.Checkout;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.Prerequisites;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
@@ -95,22 +94,17 @@ class UpgradeIT {
                 .filter(nodes -> nodes.stream().noneMatch(Workload::hasRules)));
   }
 
-  /** Builds the image of a released commit, or skips the test in a shallow clone. */
+  /** Builds the image of a released commit. */
   static Path earlierImage(String commit) throws IOException, InterruptedException {
-    var known =
-        new ProcessBuilder("git", "cat-file", "-e", commit)
-            .directory(Checkout.file(".").toFile())
-            .start();
-    assertThat(known.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    assumeTrue(known.exitValue() == 0, "the checkout does not reach back to " + commit);
-    var build =
-        new ProcessBuilder(Checkout.file("real-cluster/earlier-image").toString(), commit)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    assertThat(build.waitFor(20, TimeUnit.MINUTES)).as("earlier-image has ended").isTrue();
-    assertThat(build.exitValue()).isZero();
+    var known = TestProcess.of("git", "cat-file", "-e", commit).in(Checkout.file(".")).run();
+    Prerequisites.require(known.exit() == 0, "the checkout does not reach back to " + commit);
     return Path.of(
-        new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());
+        TestProcess.of(Checkout.file("real-cluster/earlier-image").toString(), commit)
+            .errorsToConsole()
+            .timeout(Duration.ofMinutes(20))
+            .run()
+            .orThrow()
+            .strip());
   }
 
   @Test
@@ -338,20 +332,18 @@ class UpgradeIT {
   /** The release's own manifests, changed only to name the image that this test has built. */
   private static Manifests releaseManifests(Release release, Path folder)
       throws IOException, InterruptedException {
-    var extract =
-        new ProcessBuilder(
-                "bash",
-                "-o",
-                "pipefail",
-                "-c",
-                "git archive $0 manifests | tar -x -C \"$1\"",
-                release.commit(),
-                folder.toString())
-            .directory(Checkout.file(".").toFile())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    assertThat(extract.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    assertThat(extract.exitValue()).isZero();
+
+    TestProcess.of(
+            "bash",
+            "-o",
+            "pipefail",
+            "-c",
+            "git archive $0 manifests | tar -x -C \"$1\"",
+            release.commit(),
+            folder.toString())
+        .in(Checkout.file("."))
+        .run()
+        .orThrow();
     var manifests = folder.resolve("manifests");
     var daemonSet = manifests.resolve("base/daemonset.yaml");
     var text = Files.readString(daemonSet);

@@ -1,7 +1,6 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.cluster.spread.OpenConnections;
 import io.herald.cluster.spread.Target;
@@ -12,6 +11,7 @@ import io.herald.lab.cli.ControlServer;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.router.BgpRouter;
 import io.herald.model.testing.LongRunning;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,8 +158,8 @@ class UpgradePageIT {
 
   @BeforeEach
   void checkOutBothVersions() throws Exception {
-    assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
-    assumeTrue(Files.exists(LoopbackRegistry.PROGRAM), "install docker-registry first");
+    Prerequisites.require(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    Prerequisites.require(Files.exists(LoopbackRegistry.PROGRAM), "install docker-registry first");
     terminal = Terminal.inCopy(cluster, folder.resolve("herald")).withHelm();
     terminal.succeed(
         PREVIOUS.formatted(

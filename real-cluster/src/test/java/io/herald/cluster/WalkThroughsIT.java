@@ -1,7 +1,6 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.Checkout;
 import io.herald.lab.network.Host;
@@ -9,6 +8,7 @@ import io.herald.lab.network.HostAddresses;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.router.BgpRouter;
 import io.herald.model.testing.LongRunning;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,9 +51,10 @@ class WalkThroughsIT {
 
   @Test
   void commands_printWhatThePagesShow() throws IOException {
-    assumeTrue(SharedCluster.obstacle().isEmpty(), () -> SharedCluster.obstacle().orElseThrow());
-    assumeTrue(Files.exists(FRR), "run bin/image frr first");
-    assumeTrue(Chart.run("sh", "-c", "command -v micromamba").succeeded(), "needs micromamba");
+    SharedCluster.requirePrerequisites();
+    Prerequisites.require(Files.exists(FRR), "run bin/image frr first");
+    Prerequisites.require(
+        Chart.run("sh", "-c", "command -v micromamba").succeeded(), "needs micromamba");
     var traefik = folder.resolve("traefik.tar");
     Chart.run(Checkout.file("real-cluster/examples/traefik-image").toString(), traefik.toString())
         .orThrow("making Traefik's image");

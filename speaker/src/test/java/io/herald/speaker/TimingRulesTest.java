@@ -139,7 +139,7 @@ class TimingRulesTest {
             constant("datapath.rules.PodHistory.SLOW_INTERVAL"),
             "A probe of a silent pod has its result before the next one is sent."),
         before(
-            constant("datapath.rules.SilentPods.HOLD_DOWN"),
+            constant("datapath.rules.SkipDelay.MAX_DELAY"),
             constant("datapath.rules.SilentPods.CLIENT_EVIDENCE"),
             "A client's missed SYN still counts when its pod may be skipped again."),
         before(

@@ -81,11 +81,10 @@ class PlanPublisherTest {
       assertThat(seen.get()).isEqualTo(more);
 
       three = TestSpeaker.start("n3", one, FRAME);
-      TestProbe<Plan> owner = three.kit.createTestProbe();
-      three.kit.spawn(PlanPublisher.create(owner.ref()::tell, share -> {}));
-      Plan found = owner.receiveMessage();
-      assertThat(found.version()).isEqualTo(more.version());
-      assertThat(found).isEqualTo(more);
+      AtomicReference<Plan> found = new AtomicReference<>(Plan.EMPTY);
+      three.kit.spawn(PlanPublisher.create(found::set, share -> {}));
+      // The first plan is the incomplete local copy if reading from the other members times out.
+      await().until(() -> found.get().equals(more));
     } finally {
       Stream.of(one, two, three).filter(speaker -> speaker != null).forEach(TestSpeaker::stop);
     }

@@ -1,11 +1,11 @@
 package io.herald.announcer.wire;
 
+import io.herald.model.testing.TestProcess;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,15 +55,9 @@ final class Agent implements AutoCloseable {
         List.of(java, "-XX:TieredStopAtLevel=1", "-Xmx64m", "-XX:+UseSerialGC", "-cp", classpath));
     line.add(main.getName());
     line.addAll(List.of(arguments));
-    try {
-      Agent agent =
-          new Agent(
-              new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start());
-      agent.greeting = agent.reply();
-      return agent;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Agent agent = new Agent(TestProcess.of(line).errorsToConsole().start());
+    agent.greeting = agent.reply();
+    return agent;
   }
 
   private void read() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.herald.model.testing.NeedsRoot;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,21 +49,17 @@ class RetirementIT {
     // The kernel verifies an unconfirmed entry with a unicast request to the owner.
     lan.client.ip("neigh change " + address + " dev eth0 nud probe");
     await()
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             () -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_A, "REACHABLE"));
 
     lan.clientResolves(address, Lan.MAC_B);
     lan.client.ip("neigh change " + address + " dev eth0 nud probe");
     await()
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             () -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_B, "REACHABLE"));
 
     lan.nodeA.ask("unretire " + address);
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_A));
+    await().untilAsserted(() -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_A));
   }
 
   /** The successor runs a release without this feature, or the client cannot reach it. */

@@ -109,7 +109,6 @@ class StandInIT {
     lan.b.ip("addr add 2001:db8::2/64 dev eth0");
 
     await()
-        .atMost(Duration.ofSeconds(30))
         .until(
             () -> {
               String linkLocal = lan.nodeA.ask(check + "fe80::ff:fe00:b/64");
@@ -124,7 +123,7 @@ class StandInIT {
   void anotherHostHasTheAddressOfADeadNode_nodeIsSilent() {
     String check = "check " + Lan.MAC_B + " 192.168.1.2/24";
     lan.nodeA.ask("pools 192.168.1.200-192.168.1.220");
-    await().atMost(Duration.ofSeconds(10)).until(() -> lan.nodeA.ask(check).equals("ANSWERED"));
+    await().until(() -> lan.nodeA.ask(check).equals("ANSWERED"));
 
     lan.b.ip("link set eth0 down");
     lan.client.ip("addr add 192.168.1.2/32 dev eth0");
@@ -142,9 +141,7 @@ class StandInIT {
       speaker.ask("stand-in-for " + Lan.MAC_B + " 192.168.1.2/24 " + V4);
     }
 
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> Integer.parseInt(tap.ask("arp").split(" ", -1)[0]) >= 60);
+    await().until(() -> Integer.parseInt(tap.ask("arp").split(" ", -1)[0]) >= 60);
     int peak = Integer.parseInt(tap.ask("arp").split(" ", -1)[1]);
     System.out.println("ARP packets of the absent node within a second: " + peak);
     assertThat(peak).isLessThanOrEqualTo(Rates.SWITCH_LIMIT);
@@ -157,8 +154,6 @@ class StandInIT {
   }
 
   private void awaitNews(String news) {
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(lan.nodeA.events()).contains(news));
+    await().untilAsserted(() -> assertThat(lan.nodeA.events()).contains(news));
   }
 }

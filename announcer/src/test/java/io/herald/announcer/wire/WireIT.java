@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TimeBounds;
 import io.herald.packets.frame.ArpPacket;
 import io.herald.packets.frame.EthernetFrame;
 import io.herald.packets.frame.NeighborSolicitation;
@@ -101,16 +102,19 @@ class WireIT {
 
   @ParameterizedTest
   @ValueSource(strings = {V4, V6})
+  @Tag("timed")
   void takenOver_clientsEntryFresherThanASecond_moves(String address) {
     lan.nodeA.ask("announce " + address);
     lan.nodeB().ask("join " + address);
     lan.clientResolves(address, Lan.MAC_A);
     lan.nodeA.ask("withdraw " + address);
     lan.nodeB().ask("announce " + address);
+    long begun = System.nanoTime();
     await()
-        .atMost(Duration.ofMillis(900))
         .pollInterval(Duration.ofMillis(10))
         .untilAsserted(() -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_B));
+    var taken = Duration.ofNanos(System.nanoTime() - begun);
+    TimeBounds.check(() -> assertThat(taken).isLessThan(Duration.ofMillis(900)));
   }
 
   @ParameterizedTest
@@ -127,7 +131,7 @@ class WireIT {
               lan.nodeA.ask("withdraw " + address);
               lan.nodeB().ask("announce " + address);
               await()
-                  .atMost(Duration.ofSeconds(1))
+                  .atMost(Duration.ofSeconds(20))
                   .untilAsserted(
                       () -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_B));
             });

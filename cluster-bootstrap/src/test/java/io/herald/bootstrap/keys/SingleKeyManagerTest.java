@@ -3,6 +3,7 @@ package io.herald.bootstrap.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.bootstrap.testing.Keys;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -84,7 +85,7 @@ class SingleKeyManagerTest {
             new String(PASSWORD),
             "-keystore",
             file.toString());
-    assertThat(new ProcessBuilder(line).inheritIO().start().waitFor()).isZero();
+    TestProcess.of(line).run().orThrow();
     var store = KeyStore.getInstance("PKCS12");
     try (var in = Files.newInputStream(file)) {
       store.load(in, PASSWORD);

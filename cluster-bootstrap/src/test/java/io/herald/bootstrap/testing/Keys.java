@@ -1,6 +1,7 @@
 package io.herald.bootstrap.testing;
 
 import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -86,11 +87,7 @@ public final class Keys {
     String command =
         "%s/bin/keytool %s -genkeypair -alias %s -dname CN=%s -keyalg EC -storepass %s -keystore %s %s"
             .formatted(System.getProperty("java.home"), QUICK, name, name, PASSWORD, store, more);
-    Process process = new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(said);
-    }
+    TestProcess.of(command.split(" ")).run().orThrow();
   }
 
   public static Path write(Path folder, Map<String, byte[]> files) throws IOException {

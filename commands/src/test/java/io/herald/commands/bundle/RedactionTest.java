@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.testing.CpuLimit;
+import io.herald.model.testing.TestProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,13 +113,8 @@ class RedactionTest {
       archive.add("herald/b/ü.txt", "grün\n");
     }
     Path file = Files.write(folder.resolve("a.tar.gz"), bytes.toByteArray());
-    Process tar =
-        new ProcessBuilder("tar", "xzf", file.toString())
-            .directory(folder.toFile())
-            .inheritIO()
-            .start();
+    TestProcess.of("tar", "xzf", file.toString()).in(folder).run().orThrow();
 
-    assertThat(tar.waitFor()).isZero();
     assertThat(folder.resolve("herald/a.txt")).hasContent("x".repeat(512));
     assertThat(folder.resolve("herald/b/_.txt")).hasContent("grün\n");
   }

@@ -4,11 +4,11 @@ import static io.herald.commands.Commands.ADVERTISEMENT;
 import static io.herald.commands.Commands.CLUSTER;
 import static io.herald.commands.Commands.CONFIG_MAP;
 import static io.herald.commands.Commands.POOL;
-import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.Commands;
 import io.herald.commands.Main;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -232,17 +231,15 @@ class FilesAsSavedTest {
                 Main.class.getName()));
     command.addAll(List.of("convert", "-f", file));
     Path err = folder.resolve("err");
-    Path out = folder.resolve("out");
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectError(err.toFile()).redirectOutput(out.toFile());
+    var builder = TestProcess.of(command).errorsTo(err);
     builder.environment().keySet().removeIf(name -> name.startsWith("LC_"));
     builder.environment().put("LANG", "C");
 
-    assertThat(builder.start().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    String output = builder.run().output();
 
     assertThat(Files.readString(err, StandardCharsets.UTF_8))
         .contains("büro 会议")
         .doesNotContain("?");
-    assertThat(Files.readString(out, StandardCharsets.UTF_8)).contains("kind: IPAddressPool");
+    assertThat(output).contains("kind: IPAddressPool");
   }
 }

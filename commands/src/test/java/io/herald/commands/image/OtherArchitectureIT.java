@@ -1,13 +1,14 @@
 package io.herald.commands.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,8 +42,8 @@ class OtherArchitectureIT {
   void itsRuntime_loadsEveryNativeLibrary(@TempDir Path work) throws Exception {
     boolean onArm = System.getProperty("os.arch").equals("aarch64");
     Path emulator = Path.of("/usr/bin", onArm ? "qemu-x86_64-static" : "qemu-aarch64-static");
-    assumeTrue(Files.exists(Path.of("target/image")), "run bin/image first");
-    assumeTrue(Files.exists(emulator), "install qemu-user-static first");
+    Prerequisites.require(Files.exists(Path.of("target/image")), "run bin/image first");
+    Prerequisites.require(Files.exists(emulator), "install qemu-user-static first");
 
     String output = run(work, onArm ? "amd64" : "arm64", emulator);
 
@@ -55,29 +56,11 @@ class OtherArchitectureIT {
 
   private static String run(Path work, String architecture, Path emulator)
       throws IOException, InterruptedException {
-    Path log = work.resolve("output");
     String main = NativeLibrariesMain.class.getName();
-    Process process =
-        new ProcessBuilder(
-                "sh",
-                "-euc",
-                SCRIPT,
-                "sh",
-                work.toString(),
-                architecture,
-                emulator.toString(),
-                main)
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)).as("it ends").isTrue();
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
-    String output = Files.readString(log);
-    assertThat(process.exitValue()).as(output).isZero();
-    return output;
+    return TestProcess.of(
+            "sh", "-euc", SCRIPT, "sh", work.toString(), architecture, emulator.toString(), main)
+        .timeout(Duration.ofMinutes(TIMEOUT_MINUTES))
+        .run()
+        .orThrow();
   }
 }

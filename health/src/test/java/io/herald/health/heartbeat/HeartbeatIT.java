@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +55,7 @@ class HeartbeatIT {
     long second = awaitLine(3, "Suspected", 2, "PORT_UNREACHABLE") - start;
     report("SIGKILL", first, second);
 
-    assertThat(millis(Math.max(first, second))).isLessThan(200);
+    TimeBounds.check(() -> assertThat(millis(Math.max(first, second))).isLessThan(200));
   }
 
   @Test

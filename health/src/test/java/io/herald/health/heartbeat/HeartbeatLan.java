@@ -1,5 +1,6 @@
 package io.herald.health.heartbeat;
 
+import io.herald.model.testing.TestProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Network namespaces {@code heartbeat-1..n} with the addresses 10.99.46.1..n, connected by a bridge
@@ -71,8 +71,7 @@ final class HeartbeatLan {
         command.add(address(other));
       }
     }
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    Process process = TestProcess.of(command).errorsToConsole().start();
     processes.put(node, process);
     Thread reader = new Thread(() -> read(node, process), "heartbeat-" + node);
     reader.setDaemon(true);
@@ -140,20 +139,12 @@ final class HeartbeatLan {
   }
 
   private static void run(String... command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (!process.waitFor(10, TimeUnit.SECONDS) || process.exitValue() != 0) {
-      throw new IOException(String.join(" ", command) + ": " + output);
-    }
+    TestProcess.of(command).run().orThrow();
   }
 
   private static void quietly(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("ip"));
     command.addAll(List.of(arguments));
-    new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start()
-        .waitFor();
+    TestProcess.of(command).run();
   }
 }

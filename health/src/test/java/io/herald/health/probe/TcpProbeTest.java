@@ -4,6 +4,7 @@ import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.health.probe.TcpProbe.Result;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -154,20 +155,19 @@ class TcpProbeTest {
   private static SSLContext selfSigned(Path directory) throws Exception {
     Path store = directory.resolve("server.p12");
     String password = "test-only";
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=node",
-                "-keystore",
-                store.toString(),
-                "-storepass",
-                password)
-            .start();
-    assertThat(keytool.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    TestProcess.of(
+            Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+            "-genkeypair",
+            "-keyalg",
+            "EC",
+            "-dname",
+            "CN=node",
+            "-keystore",
+            store.toString(),
+            "-storepass",
+            password)
+        .run()
+        .orThrow();
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(KeyStore.getInstance(store.toFile(), password.toCharArray()), password.toCharArray());
     SSLContext context = SSLContext.getInstance("TLS");

@@ -10,11 +10,13 @@ import io.herald.model.snapshot.Service;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which changes to a Service have to wait for the configuration. */
+@Tag("io")
 class ServiceGateTest {
 
   private static Service service(String path, String value) {

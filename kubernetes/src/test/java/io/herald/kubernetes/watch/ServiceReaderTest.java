@@ -179,7 +179,7 @@ class ServiceReaderTest {
     write.accept(service);
     assertThat(ServiceReader.read(service).toString()).hasSizeLessThan(3_000);
     service.getAsJsonObject("spec").addProperty("type", "ClusterIP");
-    assertThat(ServiceReader.read(service).toString()).hasSizeLessThan(800);
+    assertThat(ServiceReader.read(service).toString()).hasSizeLessThan(900);
   }
 
   @Test

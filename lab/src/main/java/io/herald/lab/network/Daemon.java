@@ -7,6 +7,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,12 +20,20 @@ import org.jspecify.annotations.Nullable;
  * killed and paused. Its output goes to its log file. Thread-safe.
  */
 public final class Daemon {
+  /**
+   * The exit status after SIGKILL, with which the lab ends the processes of a node that loses
+   * power.
+   */
+  public static final int KILLED = 137;
+
   private final String name;
   private final Supplier<Namespace> where;
   private final List<String> command;
   private final Map<String, String> environment;
   private final Path log;
   private @Nullable Process process;
+  private boolean exitAccountedFor;
+  private final List<Integer> unaskedExits = new ArrayList<>();
 
   /**
    * @param name the name that is used in messages
@@ -59,6 +68,8 @@ public final class Daemon {
     if (alive()) {
       return;
     }
+    recordExit();
+    exitAccountedFor = false;
     try {
       Files.createDirectories(log.getParent());
       var builder = new ProcessBuilder(where.get().inside(command));
@@ -71,6 +82,24 @@ public final class Daemon {
               .start();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + name, e);
+    }
+  }
+
+  /** Returns the statuses with which the daemon has exited by itself since the last call. */
+  public synchronized List<Integer> takeUnaskedExits() {
+    recordExit();
+    var taken = List.copyOf(unaskedExits);
+    unaskedExits.clear();
+    return taken;
+  }
+
+  private void recordExit() {
+    if (process != null
+        && !process.isAlive()
+        && !exitAccountedFor
+        && process.exitValue() != KILLED) {
+      exitAccountedFor = true;
+      unaskedExits.add(process.exitValue());
     }
   }
 
@@ -115,6 +144,7 @@ public final class Daemon {
       return true;
     }
     var victim = running();
+    exitAccountedFor = true;
     victim.destroy();
     if (await(victim, waitTimeout)) {
       return true;

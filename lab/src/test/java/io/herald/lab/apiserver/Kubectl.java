@@ -2,6 +2,7 @@ package io.herald.lab.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.model.testing.TestProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +85,7 @@ final class Kubectl {
   Process start(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(program.toString()));
     command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    var builder = TestProcess.of(command);
     builder.environment().put("KUBECONFIG", kubeconfig.toString());
     builder.environment().put("HOME", home.toString());
     builder.environment().put("EDITOR", "sed -i s/8080/8088/");

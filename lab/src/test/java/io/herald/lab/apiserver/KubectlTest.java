@@ -1,10 +1,10 @@
 package io.herald.lab.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.model.testing.Prerequisites;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the commands that a user of the introductory sample types, with each installed kubectl. */
 @Tag("actors")
+@Tag("tools")
 @Tag("slow")
 class KubectlTest {
   @TempDir static Path credentials;
@@ -29,7 +30,8 @@ class KubectlTest {
 
   @BeforeAll
   static void needsKubectl() {
-    assumeFalse(Kubectl.installed().isEmpty(), "no kubectl on the path or in HERALD_KUBECTL");
+    Prerequisites.require(
+        !Kubectl.installed().isEmpty(), "no kubectl on the path or in HERALD_KUBECTL");
   }
 
   @BeforeAll

@@ -27,7 +27,7 @@ class TestKindsTest {
       Pattern.compile("\\b(ActorTestKit|ActorSystem|ApiServer\\.start)\\b");
   private static final Pattern IO =
       Pattern.compile(
-          "\\b(Awaitility|Thread\\.sleep|ProcessBuilder|HttpServer|MockWebServer"
+          "\\b(Awaitility|Thread\\.sleep|TestProcess|HttpServer|MockWebServer"
               + "|(Server|Datagram)?Socket|(ServerSocket|Socket|Datagram)Channel)\\b");
   private static final Pattern TAGGED =
       Pattern.compile("^@Tag\\(\"(actors|io|scale)\"\\)", Pattern.MULTILINE);
@@ -59,6 +59,14 @@ class TestKindsTest {
 
     assertThat(sources).anyMatch(source -> source.name().equals("SimulationTest"));
     assertThat(missingTags(sources)).isEmpty();
+  }
+
+  @Test
+  void tests_startProgramsOnlyThroughTestProcess() throws IOException {
+    assertThat(sources())
+        .filteredOn(source -> source.types().contains("ProcessBuilder"))
+        .map(Source::name)
+        .containsExactly("TestProcess");
   }
 
   @Test

@@ -3,8 +3,8 @@ package io.herald.lab.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -82,10 +82,10 @@ class LabScriptTest {
                 "lab",
                 checkout.resolve("bin/lab").toString()));
     line.addAll(List.of(arguments));
-    var builder = new ProcessBuilder(line).redirectErrorStream(true);
+    var builder = TestProcess.of(line);
     builder.environment().remove("JAVA_HOME");
     builder.environment().put("PATH", checkout.resolve("programs") + ":/usr/bin:/bin");
-    return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return builder.run().output();
   }
 
   @ParameterizedTest

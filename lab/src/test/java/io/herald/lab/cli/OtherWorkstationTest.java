@@ -1,15 +1,14 @@
 package io.herald.lab.cli;
 
-import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +28,7 @@ class OtherWorkstationTest {
 
   @BeforeEach
   void imitateAMac() throws IOException {
-    for (var script :
-        List.of(".setup", ".images", ".results", ".selection", "image", "load", "demo", "test")) {
+    for (var script : List.of(".setup", ".images", ".selection", "image", "load", "demo", "test")) {
       program("bin/" + script, Files.readString(Checkout.file("bin/" + script)));
     }
     for (var tool : List.of("bash", "dirname", "readlink", "sed", "awk", "sort", "paste")) {
@@ -78,15 +76,11 @@ class OtherWorkstationTest {
   }
 
   private Result run(String command) throws Exception {
-    var output = checkout.resolve("output");
-    var builder =
-        new ProcessBuilder((checkout.resolve("bin") + "/" + command).split(" "))
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
+
+    var builder = TestProcess.of((checkout.resolve("bin") + "/" + command).split(" "));
     builder.environment().clear();
     builder.environment().put("PATH", checkout.resolve("programs").toString());
-    var process = builder.start();
-    assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    return new Result(process.exitValue(), Files.readString(output));
+    var result = builder.run();
+    return new Result(result.exit(), result.output());
   }
 }

@@ -1,21 +1,23 @@
 package io.herald.lab.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.Checkout;
+import io.herald.model.testing.Prerequisites;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lints the shell scripts, and checks that values duplicated across files match. */
@@ -29,8 +31,8 @@ class ScriptsTest {
 
   @Test
   @Tag("tools")
-  void everyScript_passesShellcheck(@TempDir Path folder) throws Exception {
-    assumeTrue(Files.exists(Path.of("/usr/bin/shellcheck")), "install shellcheck first");
+  void everyScript_passesShellcheck() throws Exception {
+    Prerequisites.require(Files.exists(Path.of("/usr/bin/shellcheck")), "install shellcheck first");
     var command = new ArrayList<>(List.of("shellcheck", "--external-sources"));
     for (var directory :
         List.of(
@@ -47,17 +49,11 @@ class ScriptsTest {
         files.filter(ScriptsTest::isScript).forEach(file -> command.add(file.toString()));
       }
     }
-    var output = folder.resolve("output");
 
-    var process =
-        new ProcessBuilder(command)
-            .directory(Checkout.file(".").toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+    var result =
+        TestProcess.of(command).in(Checkout.file(".")).timeout(Duration.ofMinutes(10)).run();
 
-    assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
-    assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+    assertThat(result.exit()).as(result.output()).isZero();
   }
 
   private static boolean isScript(Path file) {
@@ -67,19 +63,33 @@ class ScriptsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        ".setup",
-        ".images",
-        ".results",
-        ".selection",
-        "test",
-        "image",
-        "load",
-        "install",
-        "herald"
-      })
+      strings = {".setup", ".images", ".selection", "test", "image", "load", "install", "herald"})
   void scriptsForAnyWorkstation_avoidWhatMacosLacks(String script) throws IOException {
     assertThat(read("bin/" + script)).doesNotContainPattern(NOT_ON_MACOS);
+  }
+
+  /**
+   * Before version 4.4, {@code set -u} treats an empty array as unset. This test sources bin/.setup
+   * with a fake version of bash.
+   */
+  @ParameterizedTest
+  @CsvSource({"3 2, off", "4 3, off", "4 4, on", "5 2, on"})
+  void unsetVariables_areErrorsOnlyIfBashCanExpandAnEmptyArray(
+      String version, String nounset, @TempDir Path folder) throws IOException {
+    var setup =
+        Files.writeString(
+            folder.resolve("setup"), read("bin/.setup").replace("BASH_VERSINFO", "VERSION"));
+
+    assertThat(
+            TestProcess.of(
+                    "bash", "-c", "VERSION=(%s); source %s; set -o".formatted(version, setup))
+                .run()
+                .orThrow())
+        .containsPattern("nounset\\s+" + nounset);
+    for (var script :
+        List.of(".images", ".selection", "test", "image", "load", "install", "demo")) {
+      assertThat(read("bin/" + script)).as(script).doesNotContainPattern("set -\\w*u|nounset");
+    }
   }
 
   @Test

@@ -3,10 +3,12 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.herald.lab.invariants.ExpectedFaults;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Host;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.TimeBounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.TestInstance;
  */
 @InLab
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("timed")
+@ExpectedFaults(ExpectedFaults.INVALID_CONFIGURATION)
 class BadInputIT {
   /** The exit status of a speaker that cannot start in its environment (EX_UNAVAILABLE). */
   private static final int UNAVAILABLE = 69;
@@ -52,7 +56,8 @@ class BadInputIT {
 
   @AfterEach
   void andWorksStill() {
-    assertThat(questions.stop().longestGapMillis()).isLessThan(QUIET_GAP_MILLIS);
+    TimeBounds.check(
+        () -> assertThat(questions.stop().longestGapMillis()).isLessThan(QUIET_GAP_MILLIS));
     var answers = cluster.client().answers(address, since);
     assertThat(answers.answerers()).as("%s", answers).isEqualTo(1);
     assertThat(cluster.ingress(STEADY)).containsExactly(address);

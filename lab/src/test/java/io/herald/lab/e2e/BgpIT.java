@@ -16,6 +16,7 @@ import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.lab.router.BgpRouter;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TimeBounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -268,7 +269,11 @@ class BgpIT {
     var probe = lab.client().start(ProbeSpec.tcp(address, Cluster.PORT));
     long off = lab.powerOff(victim);
     long gone = routed.awaitNextHops(routed.frr(), address, nodes.subList(0, 2), WAIT_TIMEOUT);
-    assertThat((gone - off) / 1e6).as("ms until the route is gone").isLessThan(POWER_OFF_BOUND);
+    TimeBounds.check(
+        () ->
+            assertThat((gone - off) / 1e6)
+                .as("ms until the route is gone")
+                .isLessThan(POWER_OFF_BOUND));
     probe.stop();
     await(nodes.subList(0, 2), routed.bird());
     lab.powerOn(victim);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.TimeBounds;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Set;
@@ -126,6 +127,7 @@ class ChainIT {
 
   @Test
   @Tag("gate")
+  @Tag("timed")
   void apiServerDown_addressesAreStillAnswered_andNothingMovesWhenItReturns() {
     var address = cluster.serveNew("steady");
     var announcer = cluster.assertOneAnswerer(address);
@@ -149,7 +151,8 @@ class ChainIT {
         cluster.lab().controlPlane().start();
       }
       cluster.serve("meanwhile");
-      assertThat(questions.stop().longestGapMillis()).isLessThan(QUIET_GAP_MILLIS);
+      TimeBounds.check(
+          () -> assertThat(questions.stop().longestGapMillis()).isLessThan(QUIET_GAP_MILLIS));
     }
     var answers = cluster.client().answers(address, since);
     assertThat(answers.moves()).as("%s", answers).isZero();

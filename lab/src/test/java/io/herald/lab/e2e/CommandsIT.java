@@ -7,24 +7,18 @@ import io.herald.lab.Checkout;
 import io.herald.lab.HostNames;
 import io.herald.lab.bench.Workload;
 import io.herald.model.testing.NeedsRoot;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.herald.model.testing.TestProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The real commands against the lab. The steps share one lab, because it is slow to start. */
 @NeedsRoot
 class CommandsIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String EXPLAIN = "explain default/web";
-
-  @TempDir private Path folder;
 
   @Test
   void commands_distinguishAHealthyCluster_aClosedPort_andADeadNode() throws Exception {
@@ -50,12 +44,13 @@ class CommandsIT {
   }
 
   private void healthy(Cluster cluster) {
+    eventually(() -> assertThat(herald(cluster, "status", 0)).contains("3 speakers", "1 address;"));
     eventually(
-        () -> {
-          assertThat(herald(cluster, "status", 0)).contains("3 speakers", "1 address;");
-          assertThat(herald(cluster, EXPLAIN, 0)).contains("is announced").doesNotContain("down");
-          assertThat(herald(cluster, "doctor", 0)).contains("No problems found");
-        });
+        () ->
+            assertThat(herald(cluster, EXPLAIN, 0))
+                .contains("is announced")
+                .doesNotContain("down"));
+    eventually(() -> assertThat(herald(cluster, "doctor", 0)).contains("No problems found"));
   }
 
   private void plannedMove(Cluster cluster, String address) throws Exception {
@@ -64,7 +59,7 @@ class CommandsIT {
         cluster.lab().nodes().stream().filter(node -> node != owner).findFirst().orElseThrow();
     herald(cluster, "move " + address + " --to " + next.name(), 0);
     cluster.awaitOneAnswerer(address);
-    assertThat(herald(cluster, "doctor", 0)).doesNotContain("as well");
+    eventually(() -> assertThat(herald(cluster, "doctor", 0)).doesNotContain("as well"));
   }
 
   private void closedPort(Cluster cluster, String address) {
@@ -89,17 +84,19 @@ class CommandsIT {
     var down = "the node is down";
     cluster.lab().powerOff(victim);
     eventually(
-        () -> {
-          assertThat(herald(cluster, "status", 1))
-              .contains(victim.name() + " down", victim.name() + ": " + down)
-              .containsOnlyOnce(down)
-              .doesNotContain(
-                  "does not answer: the API", "its speaker is missing;", "no speaker allocates");
-          assertThat(herald(cluster, "doctor", 1))
-              .containsOnlyOnce("ERROR")
-              .contains(victim.name() + ": " + down, "power");
-          assertThat(herald(cluster, EXPLAIN, 0)).contains(victim.name() + " no " + down);
-        });
+        () ->
+            assertThat(herald(cluster, "status", 1))
+                .contains(victim.name() + " down", victim.name() + ": " + down)
+                .containsOnlyOnce(down)
+                .doesNotContain(
+                    "does not answer: the API", "its speaker is missing;", "no speaker allocates"));
+    eventually(
+        () ->
+            assertThat(herald(cluster, "doctor", 1))
+                .containsOnlyOnce("ERROR")
+                .contains(victim.name() + ": " + down, "power"));
+    eventually(
+        () -> assertThat(herald(cluster, EXPLAIN, 0)).contains(victim.name() + " no " + down));
 
     cluster.lab().powerOn(victim);
     healthy(cluster);
@@ -127,23 +124,12 @@ class CommandsIT {
   }
 
   /** Runs a command, checks its exit status, and returns its output without the padding. */
-  private String herald(Cluster cluster, String command, int exit)
-      throws IOException, InterruptedException {
+  private String herald(Cluster cluster, String command, int exit) {
     var line = new ArrayList<>(List.of(Checkout.file("bin/herald").toString()));
     line.addAll(List.of(command.split(" ")));
     line.add("--kubeconfig=" + cluster.lab().controlPlane().kubeconfig());
-    var output = folder.resolve("output");
-    var process =
-        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(output.toFile()).start();
-    try {
-      assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
-          .as("%s ends", command)
-          .isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
-    var text = Files.readString(output);
-    assertThat(process.exitValue()).as("%s:%n%s", command, text).isEqualTo(exit);
-    return text.replaceAll(" +", " ");
+    var result = TestProcess.of(line).run();
+    assertThat(result.exit()).as("%s:%n%s", command, result.output()).isEqualTo(exit);
+    return result.output().replaceAll(" +", " ");
   }
 }

@@ -3,7 +3,9 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Service takes over the address of an old server. */
@@ -21,6 +23,7 @@ class CutOverIT {
   }
 
   @Test
+  @Tag("timed")
   void oldServerStops_theWaitingServiceAnswersWithinSeconds() {
     var lab = cluster.lab();
     var oldServer = lab.lan().plug("old", lab.addresses().otherHost());
@@ -45,6 +48,6 @@ class CutOverIT {
     var delay = Duration.ofNanos(System.nanoTime() - stopped);
     System.out.println(
         "figure: the address answers " + delay.toMillis() + " ms after the old server stopped");
-    assertThat(delay).isLessThan(Duration.ofSeconds(15));
+    TimeBounds.check(() -> assertThat(delay).isLessThan(Duration.ofSeconds(15)));
   }
 }

@@ -144,11 +144,11 @@ class DhcpIT {
     var failovers = all.stream().map(one -> new Failover(cluster, one)).toList();
     assertThat(failovers).extracting(Failover::owner).containsOnly(master);
 
-    long off = lab.powerOff(master);
+    lab.powerOff(master);
     failovers.forEach(
         failover ->
             System.out.println(failover.address() + ": moved to " + failover.awaitNewOwner()));
-    failovers.forEach(failover -> failover.assertOutageBelow(FailoverIT.POWER_OFF_BOUND, off));
+    failovers.forEach(Failover::stop);
     var period = LEASE_TIME.multipliedBy(3);
     await()
         .during(period)

@@ -9,6 +9,7 @@ import io.herald.lab.probe.PowerOffReport;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.lab.scenario.OwnerFailure;
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
 import java.util.List;
 
@@ -82,13 +83,12 @@ final class Failover {
    * bound.
    */
   ProbeResult assertOutageBelow(Duration bound) {
-    var result = questions.stop();
-    System.out.printf(
-        "%s: dark for %.0f ms, %d of %d requests lost%n",
-        address, result.longestGapMillis(), requests.stop().lost(), requests.stop().sent());
-    assertThat(result.longestGapMillis())
-        .as("milliseconds without an answer: %s, %s", result, answers())
-        .isLessThan(bound.toMillis());
+    var result = stop();
+    TimeBounds.check(
+        () ->
+            assertThat(result.longestGapMillis())
+                .as("milliseconds without an answer: %s, %s", result, answers())
+                .isLessThan(bound.toMillis()));
     return result;
   }
 
@@ -100,7 +100,8 @@ final class Failover {
     double gap = assertOutageBelow(bound).longestGapMillis();
     var report = PowerOffReport.of(answers(), gap, owner.host().addresses().mac(), off);
     System.out.println(address + ": " + report);
-    assertThat(report.outageMillis()).as("%s", answers()).isLessThan(bound.toMillis());
+    TimeBounds.check(
+        () -> assertThat(report.outageMillis()).as("%s", answers()).isLessThan(bound.toMillis()));
   }
 
   /** The result of the requests, which a client with a warm neighbor cache sent. */
@@ -111,5 +112,17 @@ final class Failover {
   /** The hosts that answered since the monitoring began, according to the captured frames. */
   AnswerReport answers() {
     return cluster.client().answers(address, since);
+  }
+
+  /**
+   * Stops the monitoring, prints what the client has noticed, and returns the result of its ARP or
+   * NDP requests.
+   */
+  ProbeResult stop() {
+    var result = questions.stop();
+    System.out.printf(
+        "%s: dark for %.0f ms, %d of %d requests lost%n",
+        address, result.longestGapMillis(), requests.stop().lost(), requests.stop().sent());
+    return result;
   }
 }

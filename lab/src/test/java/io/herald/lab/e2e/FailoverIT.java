@@ -16,6 +16,7 @@ import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.lab.scenario.ContestedAddress;
 import io.herald.lab.scenario.OwnerFailure;
+import io.herald.model.testing.TimeBounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -100,9 +101,12 @@ class FailoverIT {
     }
 
     var requests = failover.requests();
-    assertThat(requests.lastLost())
-        .as("the last request lost was sent before the address was back: %s", requests)
-        .isLessThan(requests.longestGapStart() + (long) (requests.longestGapMillis() * 1e6));
+    TimeBounds.check(
+        () ->
+            assertThat(requests.lastLost())
+                .as("the last request lost was sent before the address was back: %s", requests)
+                .isLessThan(
+                    requests.longestGapStart() + (long) (requests.longestGapMillis() * 1e6)));
   }
 
   @Test
@@ -274,8 +278,10 @@ class FailoverIT {
       cluster.assertOneAnswerer(address(service));
       answers = cluster.client().answers(address(service), since);
     }
-    assertThat(answers.doubleAnsweredMillis())
-        .as("milliseconds with two answerers: %s", answers)
-        .isLessThan(TWO_ANSWERERS_BOUND.toMillis());
+    TimeBounds.check(
+        () ->
+            assertThat(answers.doubleAnsweredMillis())
+                .as("milliseconds with two answerers: %s", answers)
+                .isLessThan(TWO_ANSWERERS_BOUND.toMillis()));
   }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.bench.fewspeakers.FewSpeakers;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two speakers protect four nodes that run no speaker. */
@@ -14,12 +16,13 @@ class FewSpeakersIT {
   private static final Duration BOUND = Duration.ofSeconds(25);
 
   @Test
+  @Tag("timed")
   void nodeWithoutSpeaker_isWithdrawnWhenSilent_andNotOnFalseAlarms() {
     try (var cluster = FewSpeakers.start(2, 6)) {
       var others = cluster.others();
       cluster.raiseFalseAlarms(others.get(0), others.get(1));
-      assertThat(cluster.cutOffBriefly(others.get(2))).isLessThan(BOUND);
-      assertThat(cluster.powerOff(others.get(3))).isLessThan(BOUND);
+      TimeBounds.check(() -> assertThat(cluster.cutOffBriefly(others.get(2))).isLessThan(BOUND));
+      TimeBounds.check(() -> assertThat(cluster.powerOff(others.get(3))).isLessThan(BOUND));
       assertThat(cluster.marked())
           .containsExactlyInAnyOrder(others.get(2).name(), others.get(3).name());
     }

@@ -8,6 +8,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -96,7 +97,8 @@ class MeshCutIT {
     lab.lan().blockTcp(PORT, List.of(allocator.host()), others.stream().map(Node::host).toList());
     try {
       others.forEach(node -> cluster.expect().awaitMembersSeenFrom(node, others.size()));
-      assertThat(questions.stop().longestGapMillis()).isLessThan(DEATH_BOUND.toMillis());
+      TimeBounds.check(
+          () -> assertThat(questions.stop().longestGapMillis()).isLessThan(DEATH_BOUND.toMillis()));
       assertThat(workload.speakerLogs())
           .allSatisfy(log -> assertThat(log).content().doesNotContain("heartbeat interval"));
 

@@ -10,6 +10,7 @@ import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,6 +146,6 @@ class PartitionsIT {
     lab.speaker(restarted).start();
     var questions = cluster.client().start(ProbeSpec.neighbor(address).every(200));
     new SpeakerExpectations(survivors, lab.clientHost(), REMOVAL_TIMEOUT).awaitReady();
-    assertThat(questions.stop().longestGapMillis()).isLessThan(3000);
+    TimeBounds.check(() -> assertThat(questions.stop().longestGapMillis()).isLessThan(3000));
   }
 }

@@ -3,6 +3,7 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.herald.lab.invariants.ExpectedFaults;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 @InLab
 @Tag("gate")
+@ExpectedFaults(ExpectedFaults.INVALID_CONFIGURATION)
 class RbacIT {
   /**
    * Permissions that are granted although no speaker in the lab uses them, each with the reason.

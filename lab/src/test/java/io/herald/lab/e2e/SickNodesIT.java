@@ -6,6 +6,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Sleep;
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,7 +51,7 @@ class SickNodesIT {
 
     var rejoin = Duration.ofNanos(System.nanoTime() - boot);
     System.out.println(node.name() + " is ready " + rejoin.toMillis() + " ms after its boot");
-    assertThat(rejoin).isLessThan(REJOIN_BOUND);
+    TimeBounds.check(() -> assertThat(rejoin).isLessThan(REJOIN_BOUND));
   }
 
   @Test

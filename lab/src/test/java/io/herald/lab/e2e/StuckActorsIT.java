@@ -1,17 +1,18 @@
 package io.herald.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.jdi.Bootstrap;
 import com.sun.jdi.ThreadReference;
 import com.sun.jdi.VirtualMachine;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
-import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TimeBounds;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,7 @@ class StuckActorsIT {
       cluster.configure(Cluster.annotated("web", "herald.io/preferred-node: " + stuck.name()));
       var address = cluster.serve("web");
       var questions = cluster.client().start(ProbeSpec.neighbor(address).every(100));
+      await().until(() -> liveness(stuck), "200"::equals);
       var debugged = attach(stuck);
 
       Lab.poll(
@@ -52,14 +54,23 @@ class StuckActorsIT {
             return Optional.of(cluster.expect().members(other))
                 .filter(members -> members.size() == 2);
           });
-      assertThat(SpeakerExpectations.ask(stuck, "/alive")).isEmpty();
+      assertThat(liveness(stuck)).isIn("timeout", "500");
 
       // The lab has no kubelet that would act on the liveness probe.
       lab.speaker(stuck).kill();
       lab.speaker(stuck).start();
       cluster.assertOneAnswerer(cluster.serveNew("new"));
-      assertThat(questions.stop().longestGapMillis()).isLessThan(3000);
+      TimeBounds.check(() -> assertThat(questions.stop().longestGapMillis()).isLessThan(3000));
     }
+  }
+
+  /** Returns the HTTP status of the liveness probe, or "timeout". */
+  private static String liveness(Node node) {
+    int timedOut = 28;
+    var result =
+        node.namespace()
+            .run("curl", "-sm5", "-o/dev/null", "-w%{http_code}", "http://127.0.0.1:8558/alive");
+    return result.exit() == timedOut ? "timeout" : result.output();
   }
 
   private static VirtualMachine attach(Node node) {

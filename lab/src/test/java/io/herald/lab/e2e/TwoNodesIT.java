@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.ServiceUsers;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +20,7 @@ class TwoNodesIT {
 
   /** The cases share one test, because starting a lab takes longer than running them. */
   @Test
+  @Tag("timed")
   void f5_nodePowersOffOrNodesArePartitioned_theOtherAnswersSoon_andNothingIsLost()
       throws Exception {
     try (var cluster = Cluster.start(2)) {
@@ -51,9 +54,11 @@ class TwoNodesIT {
     assertThat(failover.awaitNewOwner()).isEqualTo(survivor);
     failover.assertOutageBelow(FailoverIT.POWER_OFF_BOUND, off);
     ServiceUsers.awaitNoLoss(cluster.client(), mine, Cluster.PORT, Cluster.WAIT_TIMEOUT);
-    assertThat(Duration.ofNanos(System.nanoTime() - off))
-        .as("until no request met the dead node's pod")
-        .isLessThan(USERS_BOUND);
+    TimeBounds.check(
+        () ->
+            assertThat(Duration.ofNanos(System.nanoTime() - off))
+                .as("until no request met the dead node's pod")
+                .isLessThan(USERS_BOUND));
     cluster.serveNew("after-" + victimName);
     assertThat(cluster.lab().speaker(survivor).pid()).isEqualTo(pid);
 

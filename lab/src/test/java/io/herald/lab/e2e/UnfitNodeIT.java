@@ -6,6 +6,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.network.Host;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.testing.TimeBounds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +100,7 @@ class UnfitNodeIT {
               .orElseThrow();
       long millis = Duration.ofNanos(first - lost).toMillis();
       System.out.printf("%s: another node after %d ms%n", command, millis);
-      assertThat(millis).isLessThan(FailoverIT.POWER_OFF_BOUND.toMillis());
+      TimeBounds.check(() -> assertThat(millis).isLessThan(FailoverIT.POWER_OFF_BOUND.toMillis()));
 
       run(owner.host(), RESTORE);
       cluster.expect().awaitMembers(lab.nodes().size());

@@ -1,10 +1,11 @@
 package io.herald.lab.manifests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.contract.ProblemTable;
+import io.herald.model.testing.Prerequisites;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -199,7 +199,7 @@ final class AlertsTest {
             .map(directory -> Path.of(directory, "promtool"))
             .filter(Files::isExecutable)
             .findFirst();
-    assumeTrue(promtool.isPresent(), "no promtool on the PATH");
+    Prerequisites.require(promtool.isPresent(), "no promtool on the PATH");
     List<Map<String, Object>> tests = new ArrayList<>(quiet());
     tests.addAll(failures());
     errors().forEach(tests::add);
@@ -207,18 +207,9 @@ final class AlertsTest {
     Path file = folder.resolve("tests.json");
     Json.MAPPER.writeValue(
         file.toFile(), Map.of("rule_files", List.of(rules.toString()), "tests", tests));
-    Path output = folder.resolve("output");
 
-    Process process =
-        new ProcessBuilder(promtool.get().toString(), "test", "rules", file.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-      assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-    } finally {
-      process.destroyForcibly();
-    }
+    var result = TestProcess.of(promtool.get().toString(), "test", "rules", file.toString()).run();
+
+    assertThat(result.exit()).as(result.output()).isZero();
   }
 }

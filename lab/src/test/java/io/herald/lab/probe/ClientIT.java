@@ -16,6 +16,7 @@ import io.herald.lab.network.Namespaces;
 import io.herald.lab.node.Node;
 import io.herald.lab.node.PodServer;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,7 +109,7 @@ class ClientIT {
               assertThat(result.lost()).isZero();
               assertThat(result.sent()).isGreaterThan(100);
               // A busy machine can stall briefly.
-              assertThat(result.longestGapMillis()).isLessThan(1000);
+              TimeBounds.check(() -> assertThat(result.longestGapMillis()).isLessThan(1000));
             });
     assertThat(probes.get(0).stop().answeredBy()).containsOnlyKeys("pod-a");
     assertThat(probes.get(2).stop().answeredBy()).containsOnlyKeys("pod-a");
@@ -125,7 +126,8 @@ class ClientIT {
     client.whoHas(ADDRESS, Duration.ofMillis(500));
     var result = probe.stop();
     assertThat(result.sent()).isGreaterThan(50);
-    assertThat(result.lost()).as("%s", result).isLessThan(result.sent() / 10);
+    TimeBounds.check(
+        () -> assertThat(result.lost()).as("%s", result).isLessThan(result.sent() / 10));
   }
 
   @Test
@@ -143,7 +145,11 @@ class ClientIT {
     client.whoHas(ADDRESS, Duration.ofMillis(300));
     for (var probe : List.of(udp, tcp, arp)) {
       var result = probe.stop();
-      assertThat(result.longestGapMillis()).as("%s", result).isBetween(300.0, outage + 300);
+      TimeBounds.check(
+          () ->
+              assertThat(result.longestGapMillis())
+                  .as("%s", result)
+                  .isBetween(300.0, outage + 300));
     }
     assertThat(udp.stop().answeredBy()).containsOnlyKeys("pod-a", "pod-b");
     assertThat(arp.stop().answeredBy()).containsOnlyKeys(plan.node(1).mac(), plan.node(2).mac());
@@ -199,8 +205,10 @@ class ClientIT {
       overlap = millisSince(added);
       client.whoHas(ADDRESS, Duration.ofMillis(100));
     }
-    assertThat(client.answers(ADDRESS, since).doubleAnsweredMillis())
-        .isBetween(250.0, overlap + 50);
+    TimeBounds.check(
+        () ->
+            assertThat(client.answers(ADDRESS, since).doubleAnsweredMillis())
+                .isBetween(250.0, overlap + 50));
   }
 
   private static double millisSince(long nanos) {

@@ -9,20 +9,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Marks a test that creates network namespaces. Without root it is reported as skipped, with the
- * reason.
+ * Marks a test class that creates namespaces, for which root is one of the {@link Prerequisites}.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
-@ExtendWith(NeedsRoot.Condition.class)
+@ExtendWith(NeedsRoot.Check.class)
 public @interface NeedsRoot {
-  /** Checks which user runs the tests. */
-  final class Condition implements ExecutionCondition {
+  /**
+   * Checks the user before any callback of the class runs, so that nothing has to be cleaned up.
+   */
+  final class Check implements ExecutionCondition {
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-      return "root".equals(System.getProperty("user.name"))
-          ? ConditionEvaluationResult.enabled("root may make network namespaces")
-          : ConditionEvaluationResult.disabled("network namespaces need root");
+      return Prerequisites.condition(
+          "root".equals(System.getProperty("user.name")), "network namespaces need root");
     }
   }
 }

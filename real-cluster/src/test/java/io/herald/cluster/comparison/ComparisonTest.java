@@ -10,6 +10,7 @@ import io.herald.cluster.spread.EchoConnections.Ending;
 import io.herald.cluster.spread.EchoConnections.Outcome;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.LabException;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -154,7 +155,7 @@ class ComparisonTest {
 
   @Test
   void idle_measuresTheProcessesThatStillRun() throws Exception {
-    var ended = new ProcessBuilder("true").start();
+    var ended = TestProcess.of("true").start();
     ended.waitFor();
 
     var text =

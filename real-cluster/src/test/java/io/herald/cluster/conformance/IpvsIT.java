@@ -2,7 +2,6 @@ package io.herald.cluster.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.Programs;
@@ -18,6 +17,7 @@ import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Pages;
 import io.herald.lab.probe.AnswerReport.Stretch;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -65,12 +65,14 @@ class IpvsIT {
       };
 
   private static void assumeItsPrograms() {
-    assumeTrue(
+    Prerequisites.require(
         System.getProperty("os.arch").equals("amd64"),
         "Debian has no user-mode-linux for this architecture");
-    assumeTrue(Guest.installed().isPresent(), "run real-cluster/ipvs/install first, on Debian 12");
-    assumeTrue(Programs.installed().isPresent(), "run real-cluster/programs/install first");
-    assumeTrue(
+    Prerequisites.require(
+        Guest.installed().isPresent(), "run real-cluster/ipvs/install first, on Debian 12");
+    Prerequisites.require(
+        Programs.installed().isPresent(), "run real-cluster/programs/install first");
+    Prerequisites.require(
         Files.exists(TestCluster.IMAGE) && Files.exists(Checkout.file(TestCluster.BASE)),
         "run bin/image first");
   }

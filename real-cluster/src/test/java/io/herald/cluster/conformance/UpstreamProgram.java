@@ -4,8 +4,7 @@ import io.herald.cluster.Programs;
 import io.herald.cluster.RealCluster;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.LabException;
-import io.herald.lab.network.Patience;
-import io.herald.lab.network.ProgramResult;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,13 +52,8 @@ record UpstreamProgram(Path folder) {
   }
 
   List<Spec> list() throws IOException, InterruptedException {
-    var process = new ProcessBuilder(program(), "--list-tests").redirectErrorStream(true).start();
-    var watchdog = Patience.killAfter(process, MARGIN);
-    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    var result = new ProgramResult(process.waitFor(), output);
-    watchdog.interrupt();
     return LISTED
-        .matcher(result.orThrow("listing Kubernetes' tests"))
+        .matcher(TestProcess.of(program(), "--list-tests").run().orThrow())
         .results()
         .map(line -> new Spec(line.group(1)))
         .toList();

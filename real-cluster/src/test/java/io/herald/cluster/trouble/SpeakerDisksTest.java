@@ -3,7 +3,7 @@ package io.herald.cluster.trouble;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.testing.NeedsRoot;
-import java.nio.charset.StandardCharsets;
+import io.herald.model.testing.TestProcess;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The full-disk fault affects a speaker, and never the machine that the cluster runs on. */
 @NeedsRoot
 @Tag("io")
+@Tag("tools")
 class SpeakerDisksTest {
   private static final String STATE = "pods/%s/volumes/kubernetes.io~empty-dir/state";
   private static final String LIVING = STATE.formatted("living");
@@ -59,12 +60,10 @@ class SpeakerDisksTest {
         %4$s
         """
             .formatted(LIVING, LEFT_OVER, diskSize, String.join("\n", commands));
-    var shell =
-        new ProcessBuilder("unshare", "--mount", "sh", "-c", script, kubelet.toString())
-            .redirectErrorStream(true)
-            .start();
-    var output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(shell.waitFor()).as(output).isZero();
+    var output =
+        TestProcess.of("unshare", "--mount", "sh", "-c", script, kubelet.toString())
+            .run()
+            .orThrow();
     return output.lines().map(String::strip).toList();
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.testing.FreePorts;
+import io.herald.model.testing.TestProcess;
 import io.herald.speaker.SpeakerThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,7 +16,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,6 +103,7 @@ class SilentCallersTest {
 
   /** On this port the client goes silent before any HTTP is exchanged. */
   @Test
+  @Tag("tools")
   void silentConnections_toTheTlsMetricsPort_areClosedSoon() throws Exception {
     for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
@@ -117,12 +118,10 @@ class SilentCallersTest {
     connect(metrics, MANY);
 
     var scrape =
-        new ProcessBuilder(
+        TestProcess.of(
                 "curl", "-fksSm", "30", "https://" + Loopback.host(1) + ":" + metrics + "/metrics")
-            .redirectErrorStream(true)
-            .start();
-    assertThat(new String(scrape.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .contains("herald_build_info");
+            .run();
+    assertThat(scrape.output()).contains("herald_build_info");
     // This is sooner than Akka's own idle timeout.
     await()
         .atMost(Duration.ofSeconds(20))

@@ -1,5 +1,6 @@
 package io.herald.speaker.page;
 
+import io.herald.model.testing.Prerequisites;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,10 @@ final class Browser implements AutoCloseable {
   }
 
   static boolean isInstalled() {
-    return Files.isExecutable(PROGRAM) && Files.isExecutable(DRIVER);
+    return !Prerequisites.condition(
+            Files.isExecutable(PROGRAM) && Files.isExecutable(DRIVER),
+            "install chromium and chromium-driver")
+        .isDisabled();
   }
 
   void open(String url) {

@@ -1,0 +1,101 @@
+package io.herald.lab.invariants;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.AnnotationSupport;
+
+/**
+ * Fails a test if, on any lab or cluster of this process, two Services without a common sharing key
+ * get the same address, or a speaker exits unasked or logs an error. Violations that match the
+ * test's {@link ExpectedFaults} are ignored. JUnit applies this extension to every test, and also
+ * calls it after a failure or a timeout.
+ */
+public final class Invariants
+    implements BeforeTestExecutionCallback, AfterEachCallback, AfterAllCallback {
+  private static final int MAX_SHOWN = 10;
+
+  private static final List<Runnable> INSPECTIONS = new CopyOnWriteArrayList<>();
+  private static final Queue<String> VIOLATIONS = new ConcurrentLinkedQueue<>();
+  private static final Queue<String> ALSO_EXPECTED = new ConcurrentLinkedQueue<>();
+
+  /**
+   * The faults that the previous test expected. They can go on until the next test has set up its
+   * state.
+   */
+  private static volatile List<String> lingering = List.of();
+
+  /** Adds to the {@link ExpectedFaults} of the running test. */
+  public static void expect(String pattern) {
+    ALSO_EXPECTED.add(pattern);
+  }
+
+  public static void report(String violation) {
+    VIOLATIONS.add(violation);
+  }
+
+  /**
+   * Registers a task that reports new violations. It runs around each test, and a last time when
+   * the result is closed.
+   */
+  public static AutoCloseable inspectRegularly(Runnable inspection) {
+    INSPECTIONS.add(inspection);
+    return () -> {
+      INSPECTIONS.remove(inspection);
+      inspection.run();
+    };
+  }
+
+  @Override
+  public void beforeTestExecution(ExtensionContext context) {
+    inspect(lingering);
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    Stream<String> declared =
+        Stream.<Optional<ExpectedFaults>>of(
+                AnnotationSupport.findAnnotation(context.getTestMethod(), ExpectedFaults.class),
+                AnnotationSupport.findAnnotation(context.getTestClass(), ExpectedFaults.class))
+            .flatMap(Optional::stream)
+            .flatMap(expected -> Stream.of(expected.value()));
+    lingering = Stream.concat(declared, drain(ALSO_EXPECTED)).toList();
+    verify(lingering);
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    verify(lingering);
+  }
+
+  static void verify(List<String> expected) {
+    inspect(expected);
+    List<String> found = drain(VIOLATIONS).toList();
+    if (!found.isEmpty()) {
+      throw new AssertionError(
+          "Violations of invariants (%d):%n%s"
+              .formatted(
+                  found.size(), found.stream().limit(MAX_SHOWN).collect(Collectors.joining("\n"))));
+    }
+  }
+
+  private static void inspect(List<String> expected) {
+    INSPECTIONS.forEach(Runnable::run);
+    Stream.concat(expected.stream(), ALSO_EXPECTED.stream())
+        .forEach(pattern -> VIOLATIONS.removeIf(Pattern.compile(pattern).asPredicate()));
+  }
+
+  private static Stream<String> drain(Queue<String> queue) {
+    return Stream.generate(queue::poll).takeWhile(Objects::nonNull);
+  }
+}

@@ -1,0 +1,46 @@
+package io.herald.lab.invariants;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Reports the errors and the uncaught exceptions in speakers' logs, each once. Thread-safe. */
+public final class LoggedErrors {
+  private static final int MAX_LENGTH = 1500;
+
+  private final Map<Path, Long> positions = new HashMap<>();
+
+  /** Reads the complete lines that were added to a log since the last call. */
+  public synchronized void read(String node, Path log) {
+    if (!Files.exists(log)) {
+      return;
+    }
+    try (var in = new FileInputStream(log.toFile())) {
+      long start = in.skip(positions.getOrDefault(log, 0L));
+      // This encoding has one character for each byte, so that an index is a position in the file.
+      String added = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+      int end = added.lastIndexOf('\n') + 1;
+      positions.put(log, start + end);
+      added
+          .substring(0, end)
+          .lines()
+          .filter(
+              line -> line.contains("\"level\":\"error\"") || line.contains("Exception in thread"))
+          // Every installation starts without a configuration, and tests remove theirs.
+          .filter(line -> !line.contains("there is no configuration"))
+          .forEach(
+              line ->
+                  Invariants.report(
+                      "the speaker on %s has logged %s"
+                          .formatted(
+                              node, line.substring(0, Math.min(line.length(), MAX_LENGTH)))));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
