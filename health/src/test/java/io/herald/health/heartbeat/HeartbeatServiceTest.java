@@ -62,11 +62,14 @@ class HeartbeatServiceTest {
   @Test
   void start_threeNodes_findEachOtherAndReportNothingElse() throws IOException {
     meet();
-    await().until(() -> services.get(a).stats().received() > 60);
+    // Heartbeats that arrive before the peer list are rejected.
+    HeartbeatStats before = services.get(a).stats();
+
+    await().until(() -> services.get(a).stats().received() > before.received() + 60);
 
     assertThat(told).hasSize(2);
     HeartbeatStats stats = services.get(a).stats();
-    assertThat(stats.rejected().values()).allMatch(count -> count == 0);
+    assertThat(stats.rejected()).isEqualTo(before.rejected());
     assertThat(stats.sendErrors()).isZero();
   }
 
