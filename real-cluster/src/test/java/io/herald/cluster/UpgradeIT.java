@@ -10,6 +10,7 @@ import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.Checkout;
+import io.herald.lab.invariants.Invariants;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.Prerequisites;
@@ -96,6 +97,8 @@ class UpgradeIT {
 
   /** Builds the image of a released commit. */
   static Path earlierImage(String commit) throws IOException, InterruptedException {
+    // Earlier releases log an error if their connections close slowly while they stop.
+    Invariants.expect("the actor system does not terminate");
     var known = TestProcess.of("git", "cat-file", "-e", commit).in(Checkout.file(".")).run();
     Prerequisites.require(known.exit() == 0, "the checkout does not reach back to " + commit);
     return Path.of(

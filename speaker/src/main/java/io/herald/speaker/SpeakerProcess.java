@@ -47,6 +47,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs one speaker: its long-lived components, and one actor system at a time. An actor system can
@@ -358,7 +359,7 @@ public final class SpeakerProcess implements SpeakerControl {
    * process is stopping anyway, because no new actor system can start while the old one is running.
    */
   private void onTerminationTimeout(ActorSystem<?> running) {
-    log.atError()
+    log.atLevel(isStopping() ? Level.WARN : Level.ERROR)
         .addKeyValue("left", AkkaInternals.actorTree(running))
         .log("the actor system does not terminate");
     if (!isStopping()) {
