@@ -77,6 +77,7 @@ class BadUpdateIT {
   }
 
   @Test
+  @ExpectedFaults({ExpectedFaults.EXIT, "HERALD_LOG_LEVEL"})
   void binInstall_withAMissingImageAndAWrongSetting_leavesSpeakersThatSurviveRestarts(
       @TempDir Path folder) {
     setWrongLogLevel();
@@ -108,6 +109,7 @@ class BadUpdateIT {
   }
 
   @Test
+  @ExpectedFaults("/missing")
   void allocatorThatCannotConnect_replacesNoOther_andBinInstallUndoesIt(@TempDir Path folder) {
     herald.kubectl(
         "-n herald-system set env daemonset/speaker HERALD_KUBERNETES_KUBECONFIG=/missing");
@@ -219,6 +221,7 @@ class BadUpdateIT {
   }
 
   @Test
+  @ExpectedFaults({ExpectedFaults.EXIT, "[Mm]emory"})
   void memoryLimitThatIsTooLow_replacesNoOther_untilItIsCorrected() {
     setMemory("100Mi");
     await()

@@ -62,7 +62,7 @@ class HeartbeatServiceTest {
   @Test
   void start_threeNodes_findEachOtherAndReportNothingElse() throws IOException {
     meet();
-    // Heartbeats that arrive before the peer list are rejected.
+    // A heartbeat can be rejected while the nodes are still connecting their sockets.
     HeartbeatStats before = services.get(a).stats();
 
     await().until(() -> services.get(a).stats().received() > before.received() + 60);
