@@ -53,6 +53,7 @@ class LabScriptTest {
       program(name, "echo ran " + name + " >&3");
     }
     program("id", "echo 0");
+    program("unshare", "true");
     file("lab/target/herald-lab.jar");
     file("commands/target/herald.jar");
     file("lab/target/.built");
