@@ -93,6 +93,7 @@ class FaultyWritesIT {
           play(cluster, Writes.values()[random.nextInt(Writes.values().length)], faults.remove(0));
         }
         recover(cluster);
+        replaceServicesRepeatedly(cluster);
       } catch (RuntimeException | AssertionError e) {
         cluster.keepLogs("FaultyWritesIT");
         throw e;
@@ -119,6 +120,18 @@ class FaultyWritesIT {
     services.forEach(name -> cluster.lab().awaitAddress("default", name, RECOVERY));
     awaitOnePlan(cluster);
     services.forEach(name -> cluster.awaitOneAnswerer(cluster.ingress(name).get(0)));
+  }
+
+  /**
+   * Causes enough allocations to expose a rare mistake. Few allocations succeed during the faults.
+   */
+  private void replaceServicesRepeatedly(Cluster cluster) {
+    for (int round = 0; round < 20; round++) {
+      for (int i = 0; i < MAX_SERVICES; i++) {
+        changeServices(cluster);
+      }
+      services.forEach(name -> cluster.lab().awaitAddress("default", name, RECOVERY));
+    }
   }
 
   private void play(Cluster cluster, Writes writes, Victim fault) {
