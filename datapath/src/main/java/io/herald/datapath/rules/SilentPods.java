@@ -277,11 +277,11 @@ public final class SilentPods {
   public Set<Destination> evaluate(long now) {
     examined.values().forEach(port -> forgetOldResults(port, now));
     // A recovered port is kept for its SkipDelay, unless other ports need the space.
+    boolean full = isFull();
     examined
         .values()
         .removeIf(
-            port ->
-                port.histories.isEmpty() && (isFull() || port.delay.recentRecoveries(now) == 0));
+            port -> port.histories.isEmpty() && (full || port.delay.recentRecoveries(now) == 0));
     Set<Destination> skipped = new HashSet<>();
     for (ExaminedPort port : examined.values()) {
       confirm(port, now);

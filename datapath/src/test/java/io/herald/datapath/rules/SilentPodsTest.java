@@ -348,7 +348,10 @@ class SilentPodsTest {
     answersClients = pod -> true;
 
     assertThat(run(45)).isEmpty();
-    assertThat(pods.isFull()).isFalse();
+    serve(SilentPods.MAX_PORTS + 10, 2, false);
+    List<Destination> added = all.subList(2 * SilentPods.MAX_PORTS, all.size());
+    answersClients = pod -> !added.contains(pod) || pod.pod().equals(podAddress(0));
+    assertThat(run(1)).hasSize(10);
   }
 
   @ParameterizedTest
