@@ -354,6 +354,13 @@
         <version>${client-java.version}</version>
       </dependency>
 
+      <!-- This library creates the speakers' certificates. The Kubernetes client already brings in the rest of OkHttp. -->
+      <dependency>
+        <groupId>com.squareup.okhttp3</groupId>
+        <artifactId>okhttp-tls</artifactId>
+        <version>${okhttp.version}</version>
+      </dependency>
+
       <!-- Libraries that only the lab's API server needs -->
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -2,8 +2,8 @@ package io.herald.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.bootstrap.keys.Keyring;
-import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.commands.FakeCluster.Answer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +39,7 @@ class PermissionsTest {
 
   @BeforeAll
   static void makeKey(@TempDir Path scratch) throws IOException {
-    Map<String, byte[]> files = KeytoolGenerator.generate(Instant.now(), scratch);
+    Map<String, byte[]> files = KeyGenerator.generate(Instant.now());
     token = Keyring.read(files).newest().token();
     secret =
         files.entrySet().stream()

@@ -1,6 +1,6 @@
 package io.herald.lab;
 
-import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Daemon;
@@ -112,7 +112,7 @@ final class Speakers {
   static Path makeKeys(Path folder) {
     try {
       Files.createDirectories(folder);
-      for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
+      for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
         Files.write(folder.resolve(file.getKey()), file.getValue());
       }
       return folder;

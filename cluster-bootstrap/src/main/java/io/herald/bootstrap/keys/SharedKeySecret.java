@@ -43,7 +43,6 @@ final class SharedKeySecret implements KeySource {
   private final SharedFiles secret;
   private final Optional<KeyFolder> issuedKeys;
   private final RunningSpeakers others;
-  private final Path folder;
   private final KeyFolder cacheFolder;
   private @Nullable Map<String, byte[]> knownFiles;
 
@@ -59,7 +58,6 @@ final class SharedKeySecret implements KeySource {
     this.secret = secret;
     this.issuedKeys = issuedKeys;
     this.others = others;
-    this.folder = folder;
     this.cacheFolder = new KeyFolder(folder.resolve("keys"));
   }
 
@@ -208,7 +206,7 @@ final class SharedKeySecret implements KeySource {
     Optional<Map<String, byte[]>> from = issuedKeyFiles();
     return from.isPresent()
         ? from.get()
-        : KeytoolGenerator.generate(now().minus(Keyring.MAX_CLOCK_SKEW), folder);
+        : KeyGenerator.generate(now().minus(Keyring.MAX_CLOCK_SKEW));
   }
 
   /**

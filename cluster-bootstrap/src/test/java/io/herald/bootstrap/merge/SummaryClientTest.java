@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
-import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.testing.Loopback;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class SummaryClientTest {
 
   @BeforeEach
   void openKeys() throws IOException {
-    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
+    for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     keys =

@@ -1,9 +1,8 @@
 package io.herald.bootstrap.testing;
 
-import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.model.testing.TestProcess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,11 +36,7 @@ public final class Keys {
   private Keys() {}
 
   private static Map<String, byte[]> make(Instant since) {
-    try {
-      return KeytoolGenerator.generate(since, Files.createTempDirectory("keys"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return KeyGenerator.generate(since);
   }
 
   /**

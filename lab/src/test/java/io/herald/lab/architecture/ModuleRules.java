@@ -109,7 +109,7 @@ final class ModuleRules {
           .resideOutsideOfPackages("io.herald.kubernetes..", LAB)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.kubernetes..", "okhttp3..");
+          .resideInAnyPackage("io.kubernetes..", "okhttp3", "okhttp3.internal..");
 
   /** Gson reads and writes JSON. Akka includes another JSON library for its own use. */
   @ArchTest

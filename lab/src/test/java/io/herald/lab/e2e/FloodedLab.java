@@ -2,7 +2,7 @@ package io.herald.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.lab.Checkout;
 import io.herald.lab.Expectations;
 import io.herald.lab.KeptLogs;
@@ -102,7 +102,7 @@ final class FloodedLab implements AutoCloseable {
   private static Path certificate() {
     try {
       Path folder = Files.createTempDirectory(Checkout.file("lab/target"), "metrics-tls");
-      for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
+      for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
         Files.write(folder.resolve(file.getKey()), file.getValue());
       }
       return folder;

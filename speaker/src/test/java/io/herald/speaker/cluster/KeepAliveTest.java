@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpRequest;
-import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.bootstrap.testing.Loopback;
 import io.herald.speaker.SpeakerThread;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class KeepAliveTest {
   @ParameterizedTest(name = "encrypted: {0}")
   @ValueSource(booleans = {true, false})
   void connections_openedOrAccepted_areProbedWhenIdle(boolean encrypted) throws Exception {
-    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
+    for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     var keys = Map.of("HERALD_ENCRYPTION_FOLDER", encrypted ? folder.toString() : "");

@@ -3,7 +3,7 @@ package io.herald.speaker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.testing.FreePorts;
 import io.herald.model.testing.TestProcess;
@@ -72,7 +72,7 @@ class SilentCallersTest {
 
   @Test
   void silentConnections_areClosedSoon_andBlockNoOtherClient() throws Exception {
-    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
+    for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     int metrics = FreePorts.next();
@@ -105,7 +105,7 @@ class SilentCallersTest {
   @Test
   @Tag("tools")
   void silentConnections_toTheTlsMetricsPort_areClosedSoon() throws Exception {
-    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
+    for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     int metrics = FreePorts.next();

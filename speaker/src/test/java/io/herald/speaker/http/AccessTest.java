@@ -6,7 +6,7 @@ import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.headers.RawHeader;
-import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.testing.Loopback;
@@ -25,7 +25,7 @@ class AccessTest {
 
   @Test
   void isAllowed_localClientOrValidTokenFromAnyAddress_isTrue() throws Exception {
-    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
+    for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     var settings =
