@@ -54,7 +54,11 @@ public final class Stage implements AutoCloseable {
 
   public static Stage open(int nodes, int services) {
     return BenchLabs.start(
-        BenchLabs.wideLan(nodes).withNodeGrace(NODE_GRACE),
+        BenchLabs.wideLan(nodes)
+            .withNodeGrace(NODE_GRACE)
+            // The Services of ManyServices share one pod, so its node would get all their
+            // addresses.
+            .withSpeakerEnvironment(Map.of("HERALD_SERVICES_FOLLOW_PODS", "false")),
         lab -> {
           var stage = new Stage(lab, services);
           stage.workload.pool(address(0) + "-" + address(MAX_ADDRESSES));
