@@ -1,6 +1,5 @@
 package io.herald.configuration;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BfdProfile;
@@ -13,6 +12,7 @@ import io.herald.model.config.BgpPeer.RemoteAs;
 import io.herald.model.config.Configuration;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.json.Json;
+import io.herald.model.json.Records;
 import io.herald.model.meta.LabelSelector;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
@@ -119,7 +119,7 @@ public final class LegacyConverter {
     for (Map<String, Object> resource : resources) {
       String version = String.valueOf(resource.get("apiVersion"));
       String kind = String.valueOf(resource.get("kind"));
-      JsonObject tree = (JsonObject) new Gson().toJsonTree(resource);
+      JsonObject tree = (JsonObject) Records.write(resource);
       String name = Json.text(Json.child(tree, "metadata"), "name");
       sources.add(
           new ResourceSource(

@@ -1,12 +1,12 @@
 package io.herald.kubernetes.access;
 
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.model.json.RestrictedGson;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Duration;
@@ -114,7 +114,7 @@ public final class ClusterAccess implements AutoCloseable {
       String what, String method, String path, Map<String, ?> content, String type)
       throws AccessException {
     JsonObject body =
-        new GsonBuilder().serializeNulls().create().toJsonTree(content).getAsJsonObject();
+        RestrictedGson.builder().serializeNulls().create().toJsonTree(content).getAsJsonObject();
     return ask(what, path, () -> connection.write(method, path, body, type, Timeouts.REQUEST));
   }
 

@@ -3,10 +3,12 @@ package io.herald.kubernetes.client;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import com.google.gson.ReflectionAccessFilter.FilterResult;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
 import io.herald.model.json.Json;
+import io.herald.model.json.RestrictedGson;
 import io.kubernetes.client.openapi.ApiClient;
 import io.kubernetes.client.openapi.ApiException;
 import io.kubernetes.client.openapi.JSON;
@@ -178,10 +180,17 @@ public final class ApiConnection implements AutoCloseable {
 
   /**
    * Creates a parser for the client library's model classes that ignores unknown fields. The
-   * library's own parser rejects them.
+   * library's own parser rejects them. Like {@link RestrictedGson}, this parser refuses classes
+   * that the native build does not register for reflection.
    */
   private static Gson lenientGson() {
     return JSON.createGson()
+        .addReflectionAccessFilter(
+            type ->
+                type.getName().startsWith("io.kubernetes.client.")
+                        || RestrictedGson.isRegistered(type)
+                    ? FilterResult.INDECISIVE
+                    : FilterResult.BLOCK_ALL)
         .registerTypeAdapter(OffsetDateTime.class, new JSON.OffsetDateTimeTypeAdapter())
         .registerTypeAdapter(byte[].class, new JSON.ByteArrayAdapter())
         .create();

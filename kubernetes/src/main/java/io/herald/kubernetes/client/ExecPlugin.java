@@ -1,9 +1,9 @@
 package io.herald.kubernetes.client;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.herald.model.json.Json;
+import io.herald.model.json.Records;
 import io.herald.model.threads.Threads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -143,7 +143,9 @@ final class ExecPlugin implements Interceptor {
         }
       }
     }
-    builder.environment().put("KUBERNETES_EXEC_INFO", new Gson().toJson(execInfo(interactive)));
+    builder
+        .environment()
+        .put("KUBERNETES_EXEC_INFO", Records.write(execInfo(interactive)).toString());
     Process process;
     try {
       process = builder.start();

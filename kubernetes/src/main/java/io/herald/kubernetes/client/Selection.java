@@ -1,6 +1,5 @@
 package io.herald.kubernetes.client;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
@@ -8,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.herald.model.json.RestrictedGson;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -28,7 +28,8 @@ public final class Selection {
 
   private static final int MAX_OTHER_NAMES = 64;
 
-  private static final TypeAdapter<JsonElement> TREE = new Gson().getAdapter(JsonElement.class);
+  private static final TypeAdapter<JsonElement> TREE =
+      RestrictedGson.builder().create().getAdapter(JsonElement.class);
 
   private final Map<String, Selection> fields;
   private final boolean all;

@@ -1,6 +1,6 @@
 package io.herald.kubernetes.documents;
 
-import com.google.gson.GsonBuilder;
+import io.herald.model.json.RestrictedGson;
 import java.util.Collection;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -35,7 +35,8 @@ public final class TreeWriter {
 
   /** Formats a tree of maps, lists and scalars as indented JSON with a trailing newline. */
   public static String json(Object tree) {
-    String json = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(tree);
+    String json =
+        RestrictedGson.builder().setPrettyPrinting().disableHtmlEscaping().create().toJson(tree);
     return CONTROLS.matcher(json).replaceAll(TreeWriter::escaped) + "\n";
   }
 

@@ -82,16 +82,9 @@ public final class StoredCluster {
     }
   }
 
-  /**
-   * The top-level structure against which every custom resource is validated. Only Gson uses the
-   * fields.
-   */
-  @SuppressWarnings("unused")
-  private static final class Resource {
-    @Nullable V1ObjectMeta metadata;
-    @Nullable JsonObject spec;
-    @Nullable JsonObject status;
-  }
+  /** The top-level structure against which every custom resource is validated. */
+  record Resource(
+      @Nullable V1ObjectMeta metadata, @Nullable JsonObject spec, @Nullable JsonObject status) {}
 
   /**
    * Returns a snapshot of all added objects.

@@ -18,4 +18,5 @@ class ArchitectureTest {
   @ArchTest static final ArchTests cycles = ArchTests.in(CycleRules.class);
   @ArchTest static final ArchTests modules = ArchTests.in(ModuleRules.class);
   @ArchTest static final ArchTests purity = ArchTests.in(PurityRules.class);
+  @ArchTest static final ArchTests reflection = ArchTests.in(ReflectionRules.class);
 }

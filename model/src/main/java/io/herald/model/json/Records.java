@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Records {
 
-  private static final Gson GSON = new Gson();
+  private static final Gson GSON = RestrictedGson.builder().create();
 
   private Records() {}
 
