@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -137,6 +138,22 @@ class MissingSpeakersTest {
     assertThat(Tree.parse(out).has("addresses")).as(out).isFalse();
     assertThat(Tree.parse(out).objects("nodes"))
         .allMatch(node -> node.text("speaker").equals("unknown") && !node.has("addresses"));
+  }
+
+  /** A speaker before version 0.7.0 reports no runtime. */
+  @ParameterizedTest
+  @CsvSource({"native, native, 0.7.0 (native) 0", "jvm, jvm, 0.7.0 0", "'', jvm, 0.7.0 0"})
+  void status_showsTheRuntime_ofTheSpeakersThatRespond(String reported, String runtime, String row)
+      throws IOException {
+    String state = "{\"speaker\": {\"version\": \"0.7.0\", \"runtime\": \"%s\"}}";
+    answers.put("n2", new Answer(200, state.formatted(reported)));
+
+    herald("status");
+    assertThat(out).contains(row);
+    herald("status -o json");
+    assertThat(Tree.parse(out).objects("nodes"))
+        .map(node -> node.text("runtime"))
+        .containsExactly("", runtime);
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.StrictOption;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
+import io.herald.model.runtime.RuntimeKind;
 import io.herald.model.state.AllocatorSection;
 import io.herald.model.state.FailedNode;
 import io.herald.speaker.status.ClusterProblems;
@@ -179,6 +180,11 @@ public final class StatusCommand extends ClusterSubcommand {
             "addresses", view.announced().size() + view.routes().size(),
             "problems",
                 problems.stream().filter(problem -> view.node().equals(problem.subject())).count());
+    if (!output.isTable()) {
+      view.runtime().ifPresent(kind -> row.put("runtime", kind.toString()));
+    } else if (view.runtime().equals(Optional.of(RuntimeKind.NATIVE))) {
+      row.put("version", speakers.version(view) + " (native)");
+    }
     if (status == SpeakerStatuses.Status.UNKNOWN) {
       // The speaker cannot be reached, so its number of addresses is unknown. Say so in the table,
       // but omit the field from JSON and YAML, where scripts expect a number.

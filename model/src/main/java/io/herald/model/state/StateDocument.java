@@ -67,10 +67,15 @@ public record StateDocument(
     return spread.map(Spread::problem).orElse("");
   }
 
-  /** A speaker's node and version, and those of its settings that the commands need. */
+  /**
+   * A speaker's node and version, and those of its settings that the commands need.
+   *
+   * @param runtime "jvm" or "native". It is empty before version 0.7.0, which always ran on a JVM
+   */
   public record SpeakerInfo(
       String node,
       String version,
+      String runtime,
       String loadBalancerClass,
       boolean ignoreExcludeLabel,
       boolean honourExcludeLabelStrictly,

@@ -26,6 +26,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.problem.Problem;
 import io.herald.model.report.DataPlane;
+import io.herald.model.runtime.RuntimeKind;
 import io.herald.model.state.ClusterState;
 import io.herald.model.state.FailedNode;
 import io.herald.model.state.NodeProblems;
@@ -208,6 +209,7 @@ public final class StateSections {
             new StateDocument.SpeakerInfo(
                 settings.node().name(),
                 version == null ? "" : version,
+                RuntimeKind.current().toString(),
                 settings.services().loadBalancerClass(),
                 settings.services().ignoreExcludeLabel(),
                 settings.services().honourExcludeLabelStrictly(),

@@ -379,6 +379,8 @@ public final class Catalogue {
 
   public static final Metric BUILD =
       PROCESS.gauge("herald_build_info", "Version of Herald and of Java", "version", "java");
+  public static final Metric RUNTIME =
+      PROCESS.gauge("herald_runtime_info", "Kind of speaker: jvm or native", "runtime");
   public static final Metric MEMBERS =
       PROCESS.gauge(
           "herald_cluster_members", "Members of this speaker's cluster; 0 before it joins");

@@ -1,6 +1,7 @@
 package io.herald.speaker.metrics;
 
 import io.herald.bootstrap.merge.ClusterView;
+import io.herald.model.runtime.RuntimeKind;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Optional;
@@ -15,16 +16,21 @@ public final class ClusterMetrics {
 
   public ClusterMetrics(PrometheusRegistry metrics, ClusterView cluster) {
     var version = Optional.ofNullable(ClusterMetrics.class.getPackage().getImplementationVersion());
-    Info.builder()
-        .name(Catalogue.BUILD.name())
-        .help(Catalogue.BUILD.help())
-        .labelNames(Catalogue.BUILD.labels().toArray(String[]::new))
-        .register(metrics)
-        .addLabelValues(version.orElse("unknown"), Runtime.version().toString());
+    info(metrics, Catalogue.BUILD, version.orElse("unknown"), Runtime.version().toString());
+    info(metrics, Catalogue.RUNTIME, RuntimeKind.current().toString());
     var registrar = new Registrar(metrics);
     registrar.value(Catalogue.MEMBERS, () -> cluster.own().members().size());
     registrar.value(Catalogue.STARTS, starts::sum);
     registrar.value(Catalogue.REJOINS, rejoins::sum);
+  }
+
+  private static void info(PrometheusRegistry metrics, Metric metric, String... labelValues) {
+    Info.builder()
+        .name(metric.name())
+        .help(metric.help())
+        .labelNames(metric.labels().toArray(String[]::new))
+        .register(metrics)
+        .addLabelValues(labelValues);
   }
 
   public void started() {

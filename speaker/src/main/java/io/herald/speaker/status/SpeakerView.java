@@ -1,8 +1,10 @@
 package io.herald.speaker.status;
 
 import io.herald.model.problem.Problem;
+import io.herald.model.runtime.RuntimeKind;
 import io.herald.model.state.StateDocument;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -34,6 +36,12 @@ public record SpeakerView(SpeakerPod pod, StateDocument document, String error, 
   public String version() {
     String version = document.speaker().version();
     return version.isEmpty() ? pod.tag() : version;
+  }
+
+  /** Returns the kind of speaker, or nothing if the speaker did not respond. */
+  public Optional<RuntimeKind> runtime() {
+    boolean isNative = document.speaker().runtime().equals(RuntimeKind.NATIVE.toString());
+    return Optional.of(isNative ? RuntimeKind.NATIVE : RuntimeKind.JVM).filter(kind -> answers());
   }
 
   /** Returns whether the speaker's allocator holds the Lease. */

@@ -68,7 +68,10 @@ class RoutesTest {
       assertThat(answer.headers().firstValue("content-type"))
           .hasValueSatisfying(type -> assertThat(type).startsWith("text/plain"));
       assertThat(answer.body())
-          .contains("herald_build_info{", "herald_actor_system_starts_total 1.0")
+          .contains(
+              "herald_build_info{",
+              "herald_runtime_info{runtime=\"jvm\"} 1",
+              "herald_actor_system_starts_total 1.0")
           .contains("# TYPE herald_cluster_members gauge");
     }
   }
