@@ -120,6 +120,9 @@
       <id>image</id>
       <properties>
         <image.tar>herald-image.tar</image.tar>
+        <image.kind>jvm</image.kind>
+        <image.files>${project.build.directory}/image</image.files>
+        <image.entrypoint>/opt/java/bin/java,@flags,-XX:SharedArchiveFile=herald.jsa,-jar,herald.jar</image.entrypoint>
       </properties>
       <build>
         <plugins>
@@ -152,12 +155,15 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
+                  <exportAntProperties>true</exportAntProperties>
                   <target>
                     <exec executable="${project.basedir}/image/assemble" failonerror="true">
                       <arg value="${project.build.directory}"/>
                       <arg value="${image.architecture}"/>
                       <arg value="${release.version}"/>
+                      <arg value="${image.kind}"/>
                     </exec>
+                    <property file="${image.files}/flags.properties"/>
                     <exec executable="${project.basedir}/image/manifests" failonerror="true">
                       <arg value="${release.version}"/>
                     </exec>
@@ -208,11 +214,15 @@
               <!-- Each directory becomes a layer: the system with Java, the dependencies, and Herald's own code. -->
               <extraDirectories>
                 <paths>
-                  <path>${project.build.directory}/image/system</path>
-                  <path>${project.build.directory}/image/libraries</path>
-                  <path>${project.build.directory}/image/program</path>
+                  <path>${image.files}/system</path>
+                  <path>${image.files}/libraries</path>
+                  <path>${image.files}/program</path>
                 </paths>
                 <permissions>
+                  <permission>
+                    <file>/app/herald</file>
+                    <mode>755</mode>
+                  </permission>
                   <permission>
                     <file>/opt/java/bin/*</file>
                     <mode>755</mode>
@@ -252,13 +262,7 @@
               <container>
                 <appRoot>/unused</appRoot>
                 <workingDirectory>/app</workingDirectory>
-                <entrypoint>
-                  <arg>/opt/java/bin/java</arg>
-                  <arg>@flags</arg>
-                  <arg>-XX:SharedArchiveFile=herald.jsa</arg>
-                  <arg>-jar</arg>
-                  <arg>herald.jar</arg>
-                </entrypoint>
+                <entrypoint>${image.entrypoint}</entrypoint>
                 <args>
                   <arg>speaker</arg>
                 </args>
@@ -275,6 +279,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Makes the profile "image" build the native image, with the GraalVM in GRAALVM_HOME. -->
+    <profile>
+      <id>native</id>
+      <properties>
+        <!-- What a speaker does if a registration is missing. With "Throw" it logs an error and keeps announcing. The tests
+             use "Exit". -->
+        <native.missing>Throw</native.missing>
+        <image.kind>native</image.kind>
+        <image.files>${project.build.directory}/native/image</image.files>
+        <image.entrypoint>/app/herald,${native.flags},-XX:MissingRegistrationReportingMode=${native.missing}</image.entrypoint>
+      </properties>
     </profile>
     <!-- The image is for the building machine's architecture unless -Dimage.architecture says otherwise. -->
     <profile>

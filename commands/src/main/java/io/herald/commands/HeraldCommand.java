@@ -52,7 +52,7 @@ public final class HeraldCommand implements Callable<Integer> {
    * The system property that overrides the program's name in help texts and hints, for example with
    * "kubectl herald".
    */
-  private static final String NAME = "herald.command";
+  static final String NAME = "herald.command";
 
   @Spec private CommandSpec spec;
 

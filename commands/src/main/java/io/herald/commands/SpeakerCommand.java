@@ -8,6 +8,8 @@ import io.herald.bootstrap.settings.SettingsException;
 import io.herald.bootstrap.settings.SettingsLoader;
 import io.herald.commands.cli.Version;
 import io.herald.model.problem.Problem;
+import io.herald.model.runtime.RuntimeKind;
+import io.herald.speaker.HeapTrimmer;
 import io.herald.speaker.SpeakerProcess;
 import io.herald.speaker.logs.Logs;
 import io.herald.speaker.startup.DefaultTls;
@@ -138,6 +140,9 @@ final class SpeakerCommand implements Callable<Integer> {
 
   private static void run(Settings settings) {
     DefaultTls.trustNobody();
+    if (RuntimeKind.current() == RuntimeKind.NATIVE) {
+      HeapTrimmer.start();
+    }
     var process = new SpeakerProcess(settings);
     var ended = new CountDownLatch(1);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(process, ended), "sigterm"));

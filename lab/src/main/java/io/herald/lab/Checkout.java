@@ -16,6 +16,11 @@ public final class Checkout {
     return ROOT.resolve(path);
   }
 
+  /** Returns whether {@code bin/herald} and {@code bin/image} use the native executable. */
+  public static boolean usesNative() {
+    return "true".equals(System.getenv("HERALD_NATIVE"));
+  }
+
   private static Path find() {
     try {
       var code = Checkout.class.getProtectionDomain().getCodeSource().getLocation().toURI();

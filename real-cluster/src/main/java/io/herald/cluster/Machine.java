@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,9 @@ import java.util.stream.Stream;
 public final class Machine implements NodeSoftware {
 
   private static final Duration IMPORT_LIMIT = Duration.ofMinutes(2);
+
+  /** Matches the command line of a speaker on a JVM, and that of a native one. */
+  private static final Pattern SPEAKER = Pattern.compile("herald\\.jar|/app/herald ");
 
   private final Node node;
   private final Path disk;
@@ -262,7 +266,7 @@ public final class Machine implements NodeSoftware {
 
   Optional<ProcessHandle> findSpeaker() {
     return node.namespace().processes().stream()
-        .filter(process -> process.info().commandLine().orElse("").contains("herald.jar"))
+        .filter(process -> SPEAKER.matcher(process.info().commandLine().orElse("")).find())
         .findFirst();
   }
 

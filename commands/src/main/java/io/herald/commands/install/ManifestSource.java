@@ -1,17 +1,21 @@
 package io.herald.commands.install;
 
+import io.herald.model.runtime.RuntimeKind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The manifests and the images of the version to install.
@@ -29,7 +33,10 @@ record ManifestSource(
   /** The directory of the program's jar into which the build copies the manifests. */
   private static final String EMBEDDED = "manifests";
 
-  /** The file beside the jar in which a release records the name of its image. */
+  /**
+   * The file in which a release records the name of its image. It is beside the jar, or a resource
+   * of the native executable.
+   */
   private static final String RELEASE_IMAGE = "image-name";
 
   /**
@@ -77,7 +84,13 @@ record ManifestSource(
   }
 
   private static String releaseImage() throws IOException {
-    String image = line(program().resolveSibling(RELEASE_IMAGE), 0);
+    String image;
+    try (InputStream embedded = ManifestSource.class.getResourceAsStream("/" + RELEASE_IMAGE)) {
+      image =
+          embedded == null
+              ? line(program().resolveSibling(RELEASE_IMAGE), 0)
+              : new String(embedded.readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
     if (image.isEmpty()) {
       throw new InstallException(
           InstallException.MISSING_INPUT,
@@ -95,21 +108,24 @@ record ManifestSource(
 
   /** Extracts the program's manifests into {@code folder}, and returns their directory. */
   static Path extract(Path folder) throws IOException {
-    if (Files.isDirectory(program())) {
+    if (RuntimeKind.current() == RuntimeKind.JVM && Files.isDirectory(program())) {
       return program().resolve(EMBEDDED);
     }
-    try (JarFile jar = new JarFile(program().toFile())) {
-      for (JarEntry entry : Collections.list(jar.entries())) {
-        if (entry.getName().startsWith(EMBEDDED + "/") && !entry.isDirectory()) {
-          Path file = folder.resolve(entry.getName());
-          Files.createDirectories(file.getParent());
-          try (InputStream content = jar.getInputStream(entry)) {
-            Files.copy(content, file);
-          }
-        }
+    try (FileSystem resources = openResources();
+        Stream<Path> entries = Files.walk(resources.getPath("/" + EMBEDDED))) {
+      for (Path entry : entries.filter(Files::isRegularFile).toList()) {
+        Path file = folder.resolve(entry.toString().substring(1));
+        Files.createDirectories(file.getParent());
+        Files.write(file, Files.readAllBytes(entry));
       }
     }
     return folder.resolve(EMBEDDED);
+  }
+
+  private static FileSystem openResources() throws IOException {
+    return RuntimeKind.current() == RuntimeKind.NATIVE
+        ? FileSystems.newFileSystem(URI.create("resource:/"), Map.of())
+        : FileSystems.newFileSystem(program());
   }
 
   /** Returns the program's jar, or the directory of its classes. */

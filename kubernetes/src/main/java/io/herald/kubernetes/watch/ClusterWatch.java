@@ -5,6 +5,7 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
 import io.herald.model.api.ClusterListener;
+import io.herald.model.runtime.RuntimeKind;
 import io.herald.model.threads.CpuThrottle;
 import io.herald.model.threads.Loop;
 import io.herald.model.threads.Progress;
@@ -63,7 +64,8 @@ public final class ClusterWatch implements AutoCloseable {
         new ServiceGate(
             store.services,
             new FreshnessCheck(connection, store, namespace, settings.configMap())::isUpToDate);
-    HeapShares heap = new HeapShares(Runtime.getRuntime().maxMemory());
+    HeapShares heap =
+        new HeapShares(RuntimeKind.current().equivalentJvmHeap(Runtime.getRuntime().maxMemory()));
     watch(Kind.SERVICES, new ServiceBudget(heap), services);
     watch(Kind.ENDPOINT_SLICES, new SliceBudget(heap, store::mayBeAnnounced), store.slices);
     watch(Kind.NAMESPACES, new NamespaceLabelBudget(heap), store.namespaces);

@@ -26,7 +26,9 @@ public final class ImageTrial {
   private static final Path ARCHIVE = Checkout.file("cluster-bootstrap/target/herald-image.tar");
 
   /** The directory in which the image was assembled. The next build removes it. */
-  private static final Path BUILD = Checkout.file("commands/target/image");
+  private static final Path BUILD =
+      Checkout.file(
+          Checkout.usesNative() ? "commands/target/native/image" : "commands/target/image");
 
   private static final Path ARCHIVED_CLASSES = Checkout.file("commands/image/classes.lst");
   private static final Path LOGS = Checkout.file("lab/target/image-logs");
@@ -74,7 +76,9 @@ public final class ImageTrial {
     try (var lab =
         Lab.start(LabOptions.defaults().withControlPlaneOnMaster(true).withoutSpeakers())) {
       var trial = new ImageTrial(lab);
-      trial.checkModules();
+      if (!Checkout.usesNative()) {
+        trial.checkModules();
+      }
       try {
         trial.startSpeakers();
         return trial.serve();
@@ -135,6 +139,13 @@ public final class ImageTrial {
     }
     var address = lab.awaitAddress("default", "nginx", WAIT_TIMEOUT);
     var announcer = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
+    if (!Checkout.usesNative()) {
+      checkArchive(announcer);
+    }
+    return address;
+  }
+
+  private static void checkArchive(Node announcer) throws IOException {
     var others =
         RuntimeCheck.notFromArchive(
             Files.readAllLines(ARCHIVED_CLASSES),
@@ -142,6 +153,5 @@ public final class ImageTrial {
     if (!others.isEmpty()) {
       throw new LabException("these classes did not come from the image's archive: " + others);
     }
-    return address;
   }
 }

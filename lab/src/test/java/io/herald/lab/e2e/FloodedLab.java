@@ -150,7 +150,11 @@ final class FloodedLab implements AutoCloseable {
     lab.awaitAnnouncer(awaitAddress("after-" + size), TIMEOUT);
     double gap = questions.stop().longestGapMillis();
     long anonymous = pids.values().stream().mapToLong(FloodedLab::anonymousMb).max().orElseThrow();
-    long heap = lab.nodes().stream().mapToLong(this::liveHeapMb).max().orElseThrow();
+    // A native speaker has no jcmd, so only its anonymous memory is checked.
+    long heap =
+        Checkout.usesNative()
+            ? 0
+            : lab.nodes().stream().mapToLong(this::liveHeapMb).max().orElseThrow();
     long log =
         workload.speakerLogs().stream()
             .mapToLong(file -> file.toFile().length())

@@ -8,10 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Reports the errors and the uncaught exceptions in speakers' logs, each once. Thread-safe. */
 public final class LoggedErrors {
   private static final int MAX_LENGTH = 1500;
+
+  private static final Pattern ERROR =
+      Pattern.compile("\"level\":\"error\"|Exception in thread|Missing\\w*RegistrationError");
 
   private final Map<Path, Long> positions = new HashMap<>();
 
@@ -29,8 +33,7 @@ public final class LoggedErrors {
       added
           .substring(0, end)
           .lines()
-          .filter(
-              line -> line.contains("\"level\":\"error\"") || line.contains("Exception in thread"))
+          .filter(ERROR.asPredicate())
           // Every installation starts without a configuration, and tests remove theirs.
           .filter(line -> !line.contains("there is no configuration"))
           .forEach(

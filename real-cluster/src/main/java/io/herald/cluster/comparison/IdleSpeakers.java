@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 
-/** Measures the resident memory and the CPU use of speakers while there is no traffic. */
+/** Measures the memory and the CPU use of speakers while there is no traffic. */
 final class IdleSpeakers {
   private IdleSpeakers() {}
 
@@ -28,20 +28,23 @@ final class IdleSpeakers {
     Sleep.during(age.minus(window).minus(youngest));
     var percent = new DoubleSummaryStatistics();
     var memory = new DoubleSummaryStatistics();
+    var anonymous = new DoubleSummaryStatistics();
     var minutes = new DoubleSummaryStatistics();
     ProcessSample.watch(speakers, ProcessHandle::pid, window)
         .forEach(
             (speaker, usage) -> {
               percent.accept(100 * usage.cpuShare());
               memory.accept(usage.memory().residentMib());
+              anonymous.accept(usage.memory().anonymous() / 1024.0);
               minutes.accept(age(speaker).toSeconds() / 60.0);
             });
-    return "%s MiB resident and %s of a core (%d speakers, %s minutes after their start)"
+    return "%s MiB resident and %s of a core (%d speakers, %s minutes after their start); %s MiB are private"
         .formatted(
             Summaries.range(memory, "%.0f"),
-            Summaries.range(percent, "%.1f%%"),
+            Summaries.range(percent, "%.2f%%"),
             speakers.size(),
-            Summaries.range(minutes, "%.1f"));
+            Summaries.range(minutes, "%.1f"),
+            Summaries.range(anonymous, "%.0f"));
   }
 
   private static Duration age(ProcessHandle speaker) {

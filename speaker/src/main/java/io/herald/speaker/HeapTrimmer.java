@@ -1,0 +1,46 @@
+package io.herald.speaker;
+
+import io.herald.model.threads.Loop;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Requests a full garbage collection when a native speaker's heap has grown by half since the last
+ * one. GraalVM's collector would let more than 100 MB of garbage collect in the old generation of
+ * an idle speaker, and has no option to change that. A JVM has such options.
+ */
+public final class HeapTrimmer {
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+  /** The most that the heap grows between two collections of the young generation. */
+  private static final long EDEN_BYTES = 8 << 20;
+
+  private final LongSupplier usedBytes;
+  private final Runnable collect;
+  private long liveBytes;
+
+  HeapTrimmer(LongSupplier usedBytes, Runnable collect) {
+    this.usedBytes = usedBytes;
+    this.collect = collect;
+  }
+
+  /** Starts a daemon thread that checks this process's heap. */
+  public static void start() {
+    Runtime runtime = Runtime.getRuntime();
+    var trimmer = new HeapTrimmer(() -> runtime.totalMemory() - runtime.freeMemory(), runtime::gc);
+    new Loop(
+            "herald-heap",
+            progress -> {
+              Thread.sleep(INTERVAL.toMillis());
+              trimmer.check();
+            })
+        .start();
+  }
+
+  void check() {
+    if (usedBytes.getAsLong() > liveBytes + liveBytes / 2 + EDEN_BYTES) {
+      collect.run();
+      liveBytes = usedBytes.getAsLong();
+    }
+  }
+}
