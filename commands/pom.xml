@@ -284,8 +284,8 @@
     <profile>
       <id>native</id>
       <properties>
-        <!-- What a speaker does if a registration is missing. With "Throw" it logs an error and keeps announcing. The tests
-             use "Exit". -->
+        <!-- What a speaker does if reflection metadata is missing. With "Throw" it logs an error and keeps announcing.
+             The tests use "Exit". -->
         <native.missing>Throw</native.missing>
         <image.kind>native</image.kind>
         <image.files>${project.build.directory}/native/image</image.files>

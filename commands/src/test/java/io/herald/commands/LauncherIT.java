@@ -65,6 +65,7 @@ class LauncherIT {
             .with("XDG_CACHE_HOME", folder.toString())
             .with("HERALD_JAVA_OPTIONS", "-Xlog:class+load:file=classes.log");
     program.environment().remove("JAVA_TOOL_OPTIONS");
+    program.environment().remove("HERALD_NATIVE");
     var result = program.run();
     assertThat(result.exit()).as(result.output()).isLessThan(2);
     return result.output();

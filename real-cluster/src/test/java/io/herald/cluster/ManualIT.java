@@ -55,6 +55,7 @@ class ManualIT {
           entry("bin/cluster", "ToolsIT"),
           entry("bin/bench", "ToolsIT"),
           entry("bin/release", "ChartIT"),
+          entry("bin/load --native", "it needs GraalVM"),
           entry("helm ", "ChartIT"),
           entry("curl -H", "SecurityIT, on the client"),
           entry("curl http://192.168.1.210", "this test asks for the page itself, on the client"),

@@ -5,14 +5,12 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Requests a full garbage collection when a native speaker's heap has grown by half since the last
- * one. GraalVM's collector would let more than 100 MB of garbage collect in the old generation of
- * an idle speaker, and has no option to change that. A JVM has such options.
+ * Requests a full garbage collection when a native speaker's heap has grown by half, plus the size of eden, since the last one. GraalVM's collector would let more than 100 MB of garbage accumulate in the old generation of an idle speaker, and has no option to change that.
  */
 public final class HeapTrimmer {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** The most that the heap grows between two collections of the young generation. */
+  /** The largest size of eden, which is half of the speaker's {@code -Xmn}. */
   private static final long EDEN_BYTES = 8 << 20;
 
   private final LongSupplier usedBytes;

@@ -179,7 +179,7 @@ final class NativeMetadata {
         .anyMatch(annotation -> annotation.annotationType().getPackageName().equals("picocli"));
   }
 
-  /** Registers a whole class, except for JNA's methods for windows, which would bring in AWT. */
+  /** Registers a whole class, except for the methods that use AWT's types. */
   private void addForJna(Class<?> type) {
     registrations.jni(type.getName());
     registrations.members(
@@ -207,8 +207,7 @@ final class NativeMetadata {
   }
 
   /**
-   * Registers each class that Akka's settings name. Akka also tries its Scala object. It only looks
-   * up the JDK's classes, and creates none.
+   * Registers each class that Akka's settings name, and its Scala companion object. The JDK's classes are registered only for lookup.
    */
   private void addConfiguredClasses(String hocon) {
     CONFIGURED_CLASS

@@ -28,8 +28,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Compares the native executable's registrations with what the libraries use on a JVM, so that a
- * new record, command or setting needs no native build.
+ * Compares the native executable's registrations with what the libraries use on a JVM, so that a missing one is found without a native build.
  */
 @Tag("io")
 class NativeMetadataTest {
@@ -58,7 +57,7 @@ class NativeMetadataTest {
             .map(line -> line.substring("jar ".length()));
 
     assertThat(checked.toList())
-        .as("run the gate with HERALD_NATIVE=true, and then update the version in " + LIBRARIES)
+        .as("run HERALD_NATIVE=true bin/test ci, and then update the version in " + LIBRARIES)
         .isNotEmpty()
         .isSubsetOf(PROGRAM.stream().map(jar -> jar.getFileName().toString()).toList());
   }
@@ -143,7 +142,7 @@ class NativeMetadataTest {
         .contains("page/index.html", "manifests/base/daemonset.yaml", "herald-settings.conf");
   }
 
-  /** GraalVM decides by the package of the calling class, which is often a library's. */
+  /** GraalVM reports a missing registration only if the caller's package is listed. */
   @Test
   void missingRegistration_isAnErrorInHeraldAndItsLibraries() {
     assertThat(metadata.strictPackages())

@@ -56,8 +56,7 @@ public final class Stage implements AutoCloseable {
     return BenchLabs.start(
         BenchLabs.wideLan(nodes)
             .withNodeGrace(NODE_GRACE)
-            // The Services of ManyServices share one pod, so its node would get all their
-            // addresses.
+            // Addresses do not follow their pods here. The Services of ManyServices share one pod, whose node would get every address.
             .withSpeakerEnvironment(Map.of("HERALD_SERVICES_FOLLOW_PODS", "false")),
         lab -> {
           var stage = new Stage(lab, services);

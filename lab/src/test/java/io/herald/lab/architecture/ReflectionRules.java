@@ -41,7 +41,7 @@ final class ReflectionRules {
           .should()
           .accessTargetWhere(
               describe(
-                  "the target reflects, or creates an unrestricted Gson",
+                  "the called method uses reflection, or creates an unrestricted Gson",
                   access ->
                       access instanceof JavaCodeUnitAccess
                           && REFLECTS.matcher(access.getTarget().getFullName()).lookingAt()))

@@ -118,7 +118,9 @@ class ScriptsTest {
   @Test
   void dockerfile_startsTheSpeakerAsTheMavenBuildDoes() throws IOException {
     var dockerfile = read("Dockerfile");
-    var command = all("<arg>([^<]*)</arg>", "commands/pom.xml");
+    var entrypoint = all("<image.entrypoint>([^<]*)<", "commands/pom.xml").get(0);
+    var command = new ArrayList<>(List.of(entrypoint.split(",")));
+    command.addAll(all("<arg>([^<]*)</arg>", "commands/pom.xml"));
 
     assertThat(
             dockerfile.substring(dockerfile.indexOf("ENTRYPOINT")).replaceAll("\\]\nCMD \\[", ", "))

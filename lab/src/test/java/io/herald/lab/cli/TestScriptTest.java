@@ -24,6 +24,7 @@ class TestScriptTest {
 
   @TempDir Path checkout;
   private boolean inCi;
+  private boolean wantsNative;
 
   private record Result(int status, String output, String log) {}
 
@@ -107,6 +108,19 @@ class TestScriptTest {
       }
     }
     throw new AssertionError("there is no " + test);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"conformance, 64, works only with ci", "unit, 64, works only with ci", "ci, 69, the native build needs"})
+  void nativeRun_thatCannotWork_isRefusedBeforeMavenStarts(String kind, int status, String message) throws Exception {
+    write("target/logs/test.log", "");
+    wantsNative = true;
+
+    var result = run(kind);
+
+    assertThat(result.status()).isEqualTo(status);
+    assertThat(result.output()).contains(message);
+    assertThat(result.log()).isEmpty();
   }
 
   @Test
@@ -198,6 +212,8 @@ class TestScriptTest {
     var builder = TestProcess.of(line);
     builder.environment().put("PATH", checkout.resolve("programs") + ":/usr/bin:/bin");
     builder.environment().put("CI", Boolean.toString(inCi));
+    builder.environment().put("HERALD_NATIVE", Boolean.toString(wantsNative));
+    builder.environment().remove("GRAALVM_HOME");
     var result = builder.run();
     return new Result(
         result.exit(), result.output(), Files.readString(checkout.resolve("target/logs/test.log")));

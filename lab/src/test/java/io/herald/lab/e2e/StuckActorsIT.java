@@ -1,5 +1,6 @@
 package io.herald.lab.e2e;
 
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * the heartbeats that the other speakers trust.
  */
 @NeedsRoot
+@DisabledIfEnvironmentVariable(named = "HERALD_NATIVE", matches = "true", disabledReason = "it needs a Java debugger")
 @Tag("timed")
 class StuckActorsIT {
   private static final String DEBUGGER_PORT = "5005";

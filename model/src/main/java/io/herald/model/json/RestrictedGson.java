@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Configures Gson to use reflection only on Herald's records and enums, and to refuse other
- * classes. The native build registers all of those for reflection, so any JSON that Herald can
+ * classes. The native build registers those records and enums for reflection, so any JSON that Herald can
  * write on a JVM is the same in the native executable.
  */
 public final class RestrictedGson {
@@ -83,7 +83,7 @@ public final class RestrictedGson {
 
     @Override
     public T read(JsonReader in) {
-      throw new JsonIOException("parse JSON as Object.class, and convert it with Records.read");
+      throw new JsonIOException("cannot read a collection or map; read Object.class, and use Records.read");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.Checkout;
 import io.herald.lab.bench.BusyLoops;
 import io.herald.lab.bench.Stage;
 import io.herald.lab.network.LabException;
@@ -53,6 +54,9 @@ final class BusyMachine {
   }
 
   private static void collectGarbage(long pid) {
+    if (Checkout.usesNative()) {
+      throw new LabException("jcmd cannot force a garbage collection in a native speaker");
+    }
     var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
 
     try {
