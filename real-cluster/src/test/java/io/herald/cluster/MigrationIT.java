@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows docs/migrating.md word for word, in a cluster with MetalLB's CRDs, resources, statuses,
- * roles, webhook and DaemonSet, whose pods do nothing here. This class runs last, because removing
- * thousands of Services takes longer than the migration.
+ * roles, webhook and DaemonSet, whose pods do nothing here.
  */
 @OnCluster(installed = false, nodes = 2)
 class MigrationIT {
@@ -75,8 +75,20 @@ class MigrationIT {
    * server backs it here.
    */
   private void leaveMetalLb() throws IOException {
-    removeMetalLb();
-    herald.kubectl("delete --ignore-not-found -k manifests/base");
+    // This policy forbids deleting a namespace that has pools.
+    herald.kubectl("delete --ignore-not-found -k manifests/keep-pools");
+    TestCluster.poll(
+        "Herald to be deleted",
+        () ->
+            Optional.of(
+                    herald
+                        .cluster()
+                        .kubectl(
+                            "delete",
+                            "--ignore-not-found",
+                            "-k",
+                            Checkout.file("manifests/base").toString()))
+                .filter(ProgramResult::succeeded));
     herald.kubectl("create namespace metallb-system");
     // Helm also uses "create" for the CRDs. A later "apply" keeps the fields that it did not write.
     var definitions = left("definitions.yaml").replaceAll("(?m)^ *caBundle:.*\\n", "");
@@ -317,21 +329,21 @@ class MigrationIT {
     assertThat(addresses()).isEqualTo(before);
   }
 
-  /**
-   * Removes what an earlier test has left. No class runs after this one, so it need not clean up.
-   */
-  private void removeMetalLb() throws IOException {
-    // This policy forbids deleting a namespace that has pools.
+  /** Removes MetalLB, because its webhooks would reject the pools of the next test. */
+  @AfterEach
+  void removeMetalLb() throws IOException {
     herald.kubectl("delete --ignore-not-found -k manifests/keep-pools");
-    var program = left("program.yaml");
     var cluster = herald.cluster();
-    // The API server enforces a deleted policy for another second.
-    TestCluster.poll(
-        "MetalLB to be deleted",
-        () ->
-            Optional.of(
-                    cluster.kubectlWithInput(program, "delete", "--ignore-not-found", "-f", "-"))
-                .filter(ProgramResult::succeeded));
+    for (var file : List.of("program.yaml", "chart.yaml", "definitions.yaml")) {
+      var objects = left(file);
+      // The API server enforces the deleted policy for another second.
+      TestCluster.poll(
+          "MetalLB to be deleted",
+          () ->
+              Optional.of(
+                      cluster.kubectlWithInput(objects, "delete", "--ignore-not-found", "-f", "-"))
+                  .filter(ProgramResult::succeeded));
+    }
     herald.kubectl("delete namespace metallb-system many --ignore-not-found --timeout=600s");
   }
 
