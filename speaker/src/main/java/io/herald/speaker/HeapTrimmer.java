@@ -5,13 +5,15 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Requests a full garbage collection when a native speaker's heap has grown by half, plus the size of eden, since the last one. GraalVM's collector would let more than 100 MB of garbage accumulate in the old generation of an idle speaker, and has no option to change that.
+ * Requests a full garbage collection when a native speaker's heap has grown by half, plus the size
+ * of the young generation, since the last one. GraalVM's collector would otherwise let garbage fill
+ * the whole heap of an idle speaker, and has no option to size the heap by its live objects.
  */
 public final class HeapTrimmer {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** The largest size of eden, which is half of the speaker's {@code -Xmn}. */
-  private static final long EDEN_BYTES = 8 << 20;
+  /** The size of the young generation, which is the speaker's {@code -Xmn}. */
+  private static final long YOUNG_BYTES = 8 << 20;
 
   private final LongSupplier usedBytes;
   private final Runnable collect;
@@ -36,7 +38,7 @@ public final class HeapTrimmer {
   }
 
   void check() {
-    if (usedBytes.getAsLong() > liveBytes + liveBytes / 2 + EDEN_BYTES) {
+    if (usedBytes.getAsLong() > liveBytes + liveBytes / 2 + YOUNG_BYTES) {
       collect.run();
       liveBytes = usedBytes.getAsLong();
     }

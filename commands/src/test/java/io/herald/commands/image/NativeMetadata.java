@@ -207,7 +207,8 @@ final class NativeMetadata {
   }
 
   /**
-   * Registers each class that Akka's settings name, and its Scala companion object. The JDK's classes are registered only for lookup.
+   * Registers each class that Akka's settings name, and its Scala companion object. The JDK's
+   * classes are registered only for lookup.
    */
   private void addConfiguredClasses(String hocon) {
     CONFIGURED_CLASS

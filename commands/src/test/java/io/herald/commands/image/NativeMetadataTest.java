@@ -28,7 +28,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Compares the native executable's registrations with what the libraries use on a JVM, so that a missing one is found without a native build.
+ * Compares the native executable's registrations with what the libraries use on a JVM, so that a
+ * missing one is found without a native build.
  */
 @Tag("io")
 class NativeMetadataTest {

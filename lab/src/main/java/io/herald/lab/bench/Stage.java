@@ -56,7 +56,8 @@ public final class Stage implements AutoCloseable {
     return BenchLabs.start(
         BenchLabs.wideLan(nodes)
             .withNodeGrace(NODE_GRACE)
-            // Addresses do not follow their pods here. The Services of ManyServices share one pod, whose node would get every address.
+            // Addresses do not follow their pods here. The Services of ManyServices share one pod,
+            // whose node would get every address.
             .withSpeakerEnvironment(Map.of("HERALD_SERVICES_FOLLOW_PODS", "false")),
         lab -> {
           var stage = new Stage(lab, services);

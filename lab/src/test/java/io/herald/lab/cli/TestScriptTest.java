@@ -111,8 +111,13 @@ class TestScriptTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"conformance, 64, works only with ci", "unit, 64, works only with ci", "ci, 69, the native build needs"})
-  void nativeRun_thatCannotWork_isRefusedBeforeMavenStarts(String kind, int status, String message) throws Exception {
+  @CsvSource({
+    "conformance, 64, works only with ci",
+    "unit, 64, works only with ci",
+    "ci, 69, the native build needs"
+  })
+  void nativeRun_thatCannotWork_isRefusedBeforeMavenStarts(String kind, int status, String message)
+      throws Exception {
     write("target/logs/test.log", "");
     wantsNative = true;
 

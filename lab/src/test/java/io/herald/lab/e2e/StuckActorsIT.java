@@ -1,6 +1,5 @@
 package io.herald.lab.e2e;
 
-import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,13 +17,17 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 
 /**
  * A debugger suspends the threads of the allocator's actor system, while its process keeps sending
  * the heartbeats that the other speakers trust.
  */
 @NeedsRoot
-@DisabledIfEnvironmentVariable(named = "HERALD_NATIVE", matches = "true", disabledReason = "it needs a Java debugger")
+@DisabledIfEnvironmentVariable(
+    named = "HERALD_NATIVE",
+    matches = "true",
+    disabledReason = "it needs a Java debugger")
 @Tag("timed")
 class StuckActorsIT {
   private static final String DEBUGGER_PORT = "5005";

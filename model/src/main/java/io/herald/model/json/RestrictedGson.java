@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Configures Gson to use reflection only on Herald's records and enums, and to refuse other
- * classes. The native build registers those records and enums for reflection, so any JSON that Herald can
- * write on a JVM is the same in the native executable.
+ * classes. The native build registers those records and enums for reflection, so any JSON that
+ * Herald can write on a JVM is the same in the native executable.
  */
 public final class RestrictedGson {
 
@@ -83,7 +83,8 @@ public final class RestrictedGson {
 
     @Override
     public T read(JsonReader in) {
-      throw new JsonIOException("cannot read a collection or map; read Object.class, and use Records.read");
+      throw new JsonIOException(
+          "cannot read a collection or map; read Object.class, and use Records.read");
     }
   }
 }

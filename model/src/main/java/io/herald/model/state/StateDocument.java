@@ -70,7 +70,8 @@ public record StateDocument(
   /**
    * A speaker's node and version, and those of its settings that the commands need.
    *
-   * @param runtime "jvm" or "native". It is empty for speakers older than 0.7.0, which all use a JVM
+   * @param runtime "jvm" or "native". It is empty for speakers older than 0.7.0, which all use a
+   *     JVM
    */
   public record SpeakerInfo(
       String node,
