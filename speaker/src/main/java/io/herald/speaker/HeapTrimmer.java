@@ -5,14 +5,16 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Requests a full garbage collection when a native speaker's heap has grown by half, plus the size
- * of the young generation, since the last one. GraalVM's collector would otherwise let garbage fill
- * the whole heap of an idle speaker, and has no option to size the heap by its live objects.
+ * Requests a full garbage collection when a native speaker's heap has doubled since the last one.
+ * GraalVM's collector would otherwise let garbage fill the whole heap, which wastes memory and
+ * makes the collection longer. It has no option to size the heap by its live objects.
  */
 public final class HeapTrimmer {
-  private static final Duration INTERVAL = Duration.ofMinutes(1);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** The size of the young generation, which is the speaker's {@code -Xmn}. */
+  /**
+   * The size of the young generation, the speaker's {@code -Xmn}, which does not count as growth.
+   */
   private static final long YOUNG_BYTES = 8 << 20;
 
   private final LongSupplier usedBytes;
@@ -38,7 +40,7 @@ public final class HeapTrimmer {
   }
 
   void check() {
-    if (usedBytes.getAsLong() > liveBytes + liveBytes / 2 + YOUNG_BYTES) {
+    if (usedBytes.getAsLong() > 2 * liveBytes + YOUNG_BYTES) {
       collect.run();
       liveBytes = usedBytes.getAsLong();
     }

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HeapTrimmerTest {
 
   @ParameterizedTest
-  @CsvSource({"6, 17, 17", "6, 18, 6", "100, 158, 158", "100, 159, 100", "200, 256, 256"})
-  void check_collectsOnlyAfterGrowthByHalf(long liveMb, long grownMb, long afterwardsMb) {
+  @CsvSource({"6, 20, 20", "6, 21, 6", "100, 208, 208", "100, 209, 100", "200, 256, 256"})
+  void check_collectsOnlyAfterTheHeapHasDoubled(long liveMb, long grownMb, long afterwardsMb) {
     var used = new AtomicLong((liveMb + 10) << 20);
     var trimmer = new HeapTrimmer(used::get, () -> used.set(liveMb << 20));
     trimmer.check();
