@@ -145,8 +145,11 @@ class MissingSpeakersTest {
   @CsvSource({"native, native, 0.7.0 (native) 0", "jvm, jvm, 0.7.0 0", "'', jvm, 0.7.0 0"})
   void status_showsTheRuntime_ofTheSpeakersThatRespond(String reported, String runtime, String row)
       throws IOException {
-    String state = "{\"speaker\": {\"version\": \"0.7.0\", \"runtime\": \"%s\"}}";
-    answers.put("n2", new Answer(200, state.formatted(reported)));
+    String state = "{\"speaker\": {\"version\": \"%s\", \"runtime\": \"%s\"}}";
+    answers.put(
+        "n2",
+        new Answer(
+            200, state.formatted(reported.equals("native") ? "0.7.0-native" : "0.7.0", reported)));
 
     herald("status");
     assertThat(out).contains(row);

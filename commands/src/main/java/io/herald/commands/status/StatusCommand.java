@@ -183,7 +183,7 @@ public final class StatusCommand extends ClusterSubcommand {
     if (!output.isTable()) {
       view.runtime().ifPresent(kind -> row.put("runtime", kind.toString()));
     } else if (view.runtime().equals(Optional.of(RuntimeKind.NATIVE))) {
-      row.put("version", speakers.version(view) + " (native)");
+      row.put("version", speakers.version(view).replaceFirst("(-native)?$", " (native)"));
     }
     if (status == SpeakerStatuses.Status.UNKNOWN) {
       // The speaker cannot be reached, so its number of addresses is unknown. Say so in the table,
