@@ -33,6 +33,9 @@ public final class ClusterObserver implements RigObserver {
           "spec nodeName",
           "status containerStatuses");
 
+  /** The exit code that containerd reports if it has lost the real one. Herald never uses it. */
+  private static final int STATUS_UNKNOWN = 255;
+
   private final Set<String> endedContainers = new HashSet<>();
   private final LoggedErrors errors = new LoggedErrors();
 
@@ -92,6 +95,7 @@ public final class ClusterObserver implements RigObserver {
   private static boolean isCausedByTheTest(JsonNode end) {
     String reason = end.path("reason").asText();
     return reason.endsWith("Unknown")
+        || end.path("exitCode").asInt() == STATUS_UNKNOWN
         || (end.path("exitCode").asInt() == Daemon.KILLED && !reason.equals("OOMKilled"));
   }
 
