@@ -73,7 +73,10 @@ final class MoveForecast {
             sentences.putIfAbsent(
                 effect.kind(),
                 Character.toUpperCase(effect.text().charAt(0)) + effect.text().substring(1) + "."));
-    sentences.putIfAbsent(Kind.TCP, "Open TCP connections survive the move.");
+    sentences.putIfAbsent(
+        Kind.TCP,
+        "Open TCP connections survive the move, unless their client has reused the port of a"
+            + " connection that it never closed.");
     return String.join(" ", sentences.values());
   }
 
