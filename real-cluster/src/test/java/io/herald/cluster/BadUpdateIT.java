@@ -77,7 +77,7 @@ class BadUpdateIT {
   }
 
   @Test
-  @ExpectedFaults({ExpectedFaults.EXIT, "HERALD_LOG_LEVEL"})
+  @ExpectedFaults({ExpectedFaults.EXIT, "herald.log.level"})
   void binInstall_withAMissingImageAndAWrongSetting_leavesSpeakersThatSurviveRestarts(
       @TempDir Path folder) {
     setWrongLogLevel();
@@ -93,7 +93,7 @@ class BadUpdateIT {
   }
 
   @Test
-  @ExpectedFaults({ExpectedFaults.EXIT, "HERALD_LOG_LEVEL"})
+  @ExpectedFaults({ExpectedFaults.EXIT, "herald.log.level"})
   void wrongSetting_afterTwoAttempts_isUndoneAsDoctorSays(@TempDir Path folder) {
     var terminal = new Terminal(herald.cluster(), folder);
     setWrongLogLevel();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.lab.Lab;
 import io.herald.lab.ServiceUsers;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.invariants.ExpectedFaults;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeResult;
@@ -234,6 +235,7 @@ class FailuresIT {
    */
   @Test
   @Tag("timed")
+  @ExpectedFaults(ExpectedFaults.MISSING_PERMISSION)
   void speakerKilledWithoutTheApiServer_othersAnswerForIt_andAllocationResumesLater() {
     var owner = serve();
     var cluster = herald.cluster();

@@ -17,6 +17,15 @@ public final class LoggedErrors {
   private static final Pattern ERROR =
       Pattern.compile("\"level\":\"error\"|Exception in thread|Missing\\w*RegistrationError");
 
+  /**
+   * Any test can cause these errors. Every installation starts without a configuration, and tests
+   * remove theirs. Akka's shard coordinator logs an error for each retry while a member responds
+   * slowly, as it does on a busy machine.
+   */
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "there is no configuration|The ShardCoordinator was unable to .*\\(retrying\\)");
+
   private final Map<Path, Long> positions = new HashMap<>();
 
   /** Reads the complete lines that were added to a log since the last call. */
@@ -34,8 +43,7 @@ public final class LoggedErrors {
           .substring(0, end)
           .lines()
           .filter(ERROR.asPredicate())
-          // Every installation starts without a configuration, and tests remove theirs.
-          .filter(line -> !line.contains("there is no configuration"))
+          .filter(HARMLESS.asPredicate().negate())
           .forEach(
               line ->
                   Invariants.report(
