@@ -81,6 +81,7 @@ class ClientIT {
     remove(second);
     remove(first);
     add(first);
+    clientHost.namespace().ip("neigh flush dev eth0 nud all");
     await().until(() -> client.whoHas(ADDRESS, Duration.ofMillis(50)).answerers() == 1);
   }
 
