@@ -39,7 +39,7 @@ class NetworkPoolsIT {
                 DhcpServer.Kind.DNSMASQ, router, Duration.ofMinutes(2), cluster.folder());
         var radvd = new Radvd(router, cluster.folder())) {
       dhcp.start();
-      // The previous class has installed Herald with bin/install, if at all.
+      herald.uninstall();
       terminal.succeed("bin/install --dhcp");
       terminal.succeed("bin/install --dhcp --check");
       serviceGetsALease(terminal, dhcp);

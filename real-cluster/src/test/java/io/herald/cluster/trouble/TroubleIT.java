@@ -6,6 +6,7 @@ import io.herald.cluster.OnCluster;
 import io.herald.cluster.TestCluster;
 import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
+import io.herald.lab.invariants.ExpectedFaults;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -104,6 +105,7 @@ public class TroubleIT {
    * Herald fixes some of them immediately.
    */
   @Test
+  @ExpectedFaults("default/s1 got the address")
   void injectedFaults_areDetected() throws Exception {
     try (var trial = new Trial(cluster, LIMIT, "")) {
       assertThat(trial.begin().broken()).isEmpty();
