@@ -42,12 +42,14 @@ class InstallerIT {
 
   /**
    * Runs a command as a terminal's foreground job, and presses Ctrl-C when its output has a text.
+   * The command gets the default action for SIGINT, because a build that runs in the background
+   * ignores that signal, and its children inherit that.
    */
   private static final String INTERRUPTED =
       """
       set -m
       : >output
-      %s >output 2>&1 &
+      env --default-signal=INT %s >output 2>&1 &
       timeout 200 sh -c 'until grep -q "%s" output; do sleep 0.02; done'
       kill -INT -- -$!
       wait $!
