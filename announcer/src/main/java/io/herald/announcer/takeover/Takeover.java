@@ -173,6 +173,11 @@ public final class Takeover {
         situation.ownEpoch() > assignment.epoch()
             && assignment.candidate(situation.node()).isPresent();
     if (node.equals(situation.node())) {
+      // The allocator can see that a restarted speaker is back before this node does. A takeover
+      // would undo the move to that speaker, so this node only goes on answering.
+      if (!ahead && situation.status(owner()) == NodeStatus.RESTARTED) {
+        return new Hold("the new owner's speaker has just started");
+      }
       return ahead ? keepUnlessOwnerAnswers() : new Provisional(nextEpoch(), takeoverReason());
     }
     if (!ahead && situation.ownEpoch() > assignment.epoch() && mayHaveOlderPlanThanOwner(node)) {

@@ -367,6 +367,11 @@ class TakeoverTest {
             .owner(RESTARTED)
             .gives(new Decision.Probe("owner o is gone")));
     rows.add(
+        row("plan moved it to a node that still seems restarted", "o", ME)
+            .owner(RESTARTED)
+            .own(4)
+            .gives(new Decision.Hold("the new owner's speaker has just started")));
+    rows.add(
         row("restarted apart, claims on", ME, "s")
             .standby(RESTARTED)
             .competitor("s", 6)
