@@ -176,7 +176,11 @@ class MistakesIT {
     }
   }
 
-  /** Only the four oldest announced Services are probed, and "number" must be among them. */
+  /**
+   * Returns the mistakes in the order in which their Services are created. The Service "by-number"
+   * must be among the four oldest, because Herald probes only those. Services that are created in
+   * the same second are ordered by name, so its name must come early too.
+   */
   private static List<Mistake> commonMistakes() {
     var request = "{metallb.io/loadBalancerIPs: 192.168.1.230}";
     var wish = "annotations: {metallb.io/loadBalancerIPs: 192.168.1.231}";
@@ -197,9 +201,9 @@ class MistakesIT {
             "the name in targetPort",
             "port http, but they declare only 80"),
         new Mistake(
-            "number",
-            service("number", "").replace("port: 80", "port: 80, targetPort: 8080"),
-            service("number", "").replace("port: 80", "port: 80, targetPort: 80"),
+            "by-number",
+            service("by-number", "").replace("port: 80", "port: 80, targetPort: 8080"),
+            service("by-number", "").replace("port: 80", "port: 80, targetPort: 80"),
             "WrongTargetPort",
             "port 8080 of the pods",
             "set targetPort"),
