@@ -70,17 +70,19 @@ class SilentPodAssumptionsIT extends TrafficFixture {
   }
 
   @Test
-  void podsOverflowInTurn_skippingStopsOnceAPodHasReturned() {
+  void podsOverflowInTurn_skippingStopsInTheThirdRound() {
     var requests = cluster.client().start(echo());
     var skipped = new ArrayList<Boolean>();
-    for (var node : List.of(b, c, a, b, c, a, b)) {
+    for (var node : List.of(b, c, a, b, c, a, b, c, a)) {
       var repair = dropEchoSyns(node);
       pause(4000);
       skipped.add(skipsPods(a));
       repair.run();
     }
 
-    assertThat(skipped).startsWith(true).endsWith(false, false, false, false);
+    // Herald stops skipping pods after their second recovery. The second round can go either way,
+    // because the recoveries of the first round count as one if the pods' silences overlap.
+    assertThat(skipped).startsWith(true).endsWith(false, false, false);
     var result = requests.stop();
     assertThat(result.lost()).as("kube-proxy alone loses a third").isLessThan(result.sent() / 2);
   }
