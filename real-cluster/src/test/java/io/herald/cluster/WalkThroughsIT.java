@@ -3,6 +3,7 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
+import io.herald.lab.invariants.ExpectedFaults;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.HostAddresses;
 import io.herald.lab.network.ProgramResult;
@@ -49,6 +50,9 @@ class WalkThroughsIT {
         .hasSameElementsAs(PAGES);
   }
 
+  // A speaker can log this error for a moment, because kubectl deletes the Community of
+  // bgp-communities.md before the BGPAdvertisement that uses it.
+  @ExpectedFaults("no Community defines")
   @Test
   void commands_printWhatThePagesShow() throws IOException {
     SharedCluster.requirePrerequisites();
