@@ -4,8 +4,8 @@ import org.junit.platform.suite.api.SelectClasses;
 import org.junit.platform.suite.api.Suite;
 
 /**
- * The classes that start their own API servers. They use the time in which the others wait. None of
- * them is timed, so the suite is empty when Maven runs the timed tests.
+ * The classes that start their own API servers. They use the time in which the others wait. The
+ * suite has no timed tests, so it is empty when Maven runs only those.
  */
 @Suite(failIfNoTests = false)
 @SelectClasses({

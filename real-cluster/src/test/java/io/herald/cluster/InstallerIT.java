@@ -42,8 +42,8 @@ class InstallerIT {
 
   /**
    * Runs a command as a terminal's foreground job, and presses Ctrl-C when its output has a text.
-   * The command gets the default action for SIGINT, because a build that runs in the background
-   * ignores that signal, and its children inherit that.
+   * The command gets the default action for SIGINT, because a build in the background and all its
+   * child processes ignore that signal.
    */
   private static final String INTERRUPTED =
       """

@@ -178,8 +178,8 @@ class MistakesIT {
 
   /**
    * Returns the mistakes in the order in which their Services are created. The Service "by-number"
-   * must be among the four oldest, because Herald probes only those. Services that are created in
-   * the same second are ordered by name, so its name must come early too.
+   * must be among the four oldest announced Services, because Herald probes only those. Services
+   * that are created in the same second are ordered by name, so its name must come early too.
    */
   private static List<Mistake> commonMistakes() {
     var request = "{metallb.io/loadBalancerIPs: 192.168.1.230}";

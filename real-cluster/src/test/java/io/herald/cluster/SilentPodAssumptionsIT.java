@@ -70,7 +70,7 @@ class SilentPodAssumptionsIT extends TrafficFixture {
   }
 
   @Test
-  void podsOverflowInTurn_skippingStopsInTheThirdRound() {
+  void podsOverflowInTurn_skippingStopsByTheThirdRound() {
     var requests = cluster.client().start(echo());
     var skipped = new ArrayList<Boolean>();
     for (var node : List.of(b, c, a, b, c, a, b, c, a)) {
@@ -80,8 +80,9 @@ class SilentPodAssumptionsIT extends TrafficFixture {
       repair.run();
     }
 
-    // Herald stops skipping pods after their second recovery. The second round can go either way,
-    // because the recoveries of the first round count as one if the pods' silences overlap.
+    // After two recoveries, Herald waits longer than these faults last before it skips a pod. The
+    // second round of the three nodes can go either way, because the recoveries of the first round
+    // can count as one.
     assertThat(skipped).startsWith(true).endsWith(false, false, false);
     var result = requests.stop();
     assertThat(result.lost()).as("kube-proxy alone loses a third").isLessThan(result.sent() / 2);

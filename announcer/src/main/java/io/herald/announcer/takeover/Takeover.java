@@ -173,8 +173,8 @@ public final class Takeover {
         situation.ownEpoch() > assignment.epoch()
             && assignment.candidate(situation.node()).isPresent();
     if (node.equals(situation.node())) {
-      // The allocator can see that a restarted speaker is back before this node does. A takeover
-      // would undo the move to that speaker, so this node only goes on answering.
+      // The allocator can see a restarted speaker rejoin the cluster before this node does. This
+      // node keeps answering without a takeover, which would undo the move to that speaker.
       if (!ahead && situation.status(owner()) == NodeStatus.RESTARTED) {
         return new Hold("the new owner's speaker has just started");
       }
