@@ -17,6 +17,7 @@
     <module>configuration</module>
     <module>packets</module>
     <module>dynamic-pools</module>
+    <module>placement</module>
     <module>allocator</module>
     <module>health</module>
     <module>announcer</module>
@@ -154,6 +155,11 @@
       <dependency>
         <groupId>io.herald</groupId>
         <artifactId>herald-packets</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-placement</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -925,7 +931,7 @@
             <configuration>
               <targetClasses>
                 <class>io.herald.allocator.allocation.*</class>
-                <class>io.herald.allocator.placement.*</class>
+                <class>io.herald.placement.owners.*</class>
                 <class>io.herald.announcer.takeover.*</class>
                 <class>io.herald.health.liveness.*</class>
                 <class>io.herald.health.deadnodes.verdict.*</class>

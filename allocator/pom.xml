@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>herald-allocator</artifactId>
-  <description>Which address a Service gets and which node announces it.</description>
+  <description>Which address a Service gets, and the actors that make the cluster's decisions.</description>
 
   <dependencies>
     <dependency>
@@ -20,6 +20,10 @@
     <dependency>
       <groupId>io.herald</groupId>
       <artifactId>herald-dynamic-pools</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-placement</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>

@@ -23,17 +23,11 @@ import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.LastDecision;
-import io.herald.allocator.observation.Cordons;
-import io.herald.allocator.observation.LocalTraffic;
 import io.herald.allocator.observation.Quarantine;
 import io.herald.allocator.observation.SpeakerWatch;
-import io.herald.allocator.plan.PlacementStart;
-import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.MissingConfiguration;
 import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.routing.RoutingActor;
-import io.herald.allocator.routing.RoutingResult;
-import io.herald.allocator.spread.SpreadInput;
 import io.herald.dynamicpools.PoolReplicas;
 import io.herald.dynamicpools.tracking.PoolDemand;
 import io.herald.dynamicpools.tracking.PoolFacts;
@@ -49,12 +43,18 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.placement.history.LocalTraffic;
+import io.herald.placement.plan.PlacementStart;
+import io.herald.placement.plan.Planner;
+import io.herald.placement.routes.RoutingResult;
+import io.herald.placement.spread.SpreadInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -158,7 +158,6 @@ final class AllocatorActor {
   private final Quarantine quarantine;
   private final QuarantineProbes probes;
   private final PoolTracker dynamicPools = new PoolTracker();
-  private final Cordons cordons = new Cordons();
 
   private final WriteBacklog backlog = new WriteBacklog();
   private final PassSchedule schedule;
@@ -223,7 +222,13 @@ final class AllocatorActor {
     quarantine = new Quarantine(System::nanoTime, settings.quarantine());
     claims = new ReportedClaims(api::publish);
     reconciler =
-        new ServiceReconciler(settings, this::writeStatus, api::publish, routing::tell, claims);
+        new ServiceReconciler(
+            settings,
+            this::writeStatus,
+            api::publish,
+            routing::tell,
+            plan -> planPublisher.tell(new PlanPublisher.Publish(plan)),
+            claims);
     reporter = new AllocatorReporter(settings, api, inputs, lastDecision);
     probes = new QuarantineProbes(quarantine, cluster.selfMember().address(), self);
     lastValidConfiguration = new ConfigurationReplica(system);
@@ -310,14 +315,7 @@ final class AllocatorActor {
     planner =
         Optional.of(
             new Planner(
-                api.lease()::term,
-                plan,
-                inputs.isFounder(),
-                settings.placement(),
-                inputs::missingSpeakers,
-                inputs::missingOnLiveNodes,
-                next -> planPublisher.tell(new PlanPublisher.Publish(next)),
-                api::publish));
+                plan, inputs.isFounder(), settings.placement(), ThreadLocalRandom.current()));
     schedule.request();
     return Behaviors.same();
   }
@@ -536,8 +534,8 @@ final class AllocatorActor {
 
   /**
    * Returns the API server's snapshot together with what Herald has observed itself: the health of
-   * nodes and kube-proxies, cordons, and the current ranges of dynamic pools. Also quarantines the
-   * pool addresses that nodes use.
+   * nodes and kube-proxies, and the current ranges of dynamic pools. Also quarantines the pool
+   * addresses that nodes use.
    */
   private ClusterSnapshot observeCluster(AllocatorState state) {
     ClusterSnapshot observed = inputs.addObservations(inputs.snapshot().orElseThrow());
@@ -552,10 +550,7 @@ final class AllocatorActor {
             Instant.now());
     dynamicPools.update(observed, facts, state == AllocatorState.ALLOCATING);
     lastDecision.recordPools(dynamicPools.problems());
-    Plan plan = planner.orElseThrow().plan();
-    ClusterSnapshot snapshot =
-        dynamicPools.resolve(
-            settings.moveOnCordon() ? cordons.addTo(observed, plan, speakers) : observed);
+    ClusterSnapshot snapshot = dynamicPools.resolve(observed);
     quarantine.update(snapshot, speakers);
     return snapshot;
   }
@@ -564,9 +559,8 @@ final class AllocatorActor {
     return new ServiceReconciler.Pass(
         snapshot,
         planner.orElseThrow(),
-        inputs.speakers().values(),
-        ports.expectedSpeakers().get(),
-        inputs.view().silentNodes(),
+        inputs.roster(ports.expectedSpeakers().get()),
+        api.lease().term(),
         state,
         tryStartPlacing(snapshot),
         inputs.routing().routers(),
@@ -662,7 +656,7 @@ final class AllocatorActor {
             outcome.unannounced(),
             inputs.snapshot().map(this::poolUsage).orElse(List.of()),
             quarantine.addresses(),
-            planner.map(Planner::moves).orElse(Map.of()),
+            reconciler.moves(),
             planMessageShare,
             lastDecision);
     if (!next.equals(status)) {

@@ -5,8 +5,6 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.herald.actors.replication.Members;
 import io.herald.allocator.allocation.MultiAddressGate;
-import io.herald.allocator.observation.LocalTraffic;
-import io.herald.allocator.observation.ObservedNodes;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.routing.RoutingActor;
 import io.herald.dynamicpools.tracking.PoolReport;
@@ -14,6 +12,9 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.placement.history.LocalTraffic;
+import io.herald.placement.history.ObservedNodes;
+import io.herald.placement.plan.PlannerInput.SpeakerRoster;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -128,7 +129,11 @@ final class AllocatorInputs {
    */
   ClusterSnapshot addObservations(ClusterSnapshot read) {
     return observedNodes.addTo(
-        localTraffic.withoutUnverified(read), live.links(), view.failures(), speakers.values());
+        localTraffic.withoutUnverified(read),
+        live.links(),
+        view.failures(),
+        speakers.values(),
+        System.nanoTime());
   }
 
   /**
@@ -176,8 +181,14 @@ final class AllocatorInputs {
     return live.missingSpeakers().keySet();
   }
 
-  List<SpeakerReport> missingOnLiveNodes() {
-    return live.missingOnLiveNodes(view);
+  /** Returns the state of all speakers, given the nodes that have a speaker's pod. */
+  SpeakerRoster roster(Set<String> expected) {
+    return new SpeakerRoster(
+        List.copyOf(speakers.values()),
+        expected,
+        missingSpeakers(),
+        live.missingOnLiveNodes(view),
+        view.silentNodes());
   }
 
   /** Returns whether this speaker was the first member of its Akka cluster. */

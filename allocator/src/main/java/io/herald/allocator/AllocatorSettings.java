@@ -1,9 +1,9 @@
 package io.herald.allocator;
 
 import io.herald.allocator.allocation.Allocation;
-import io.herald.allocator.placement.PlacementSettings;
-import io.herald.allocator.spread.SpreadSettings;
 import io.herald.model.snapshot.Service;
+import io.herald.placement.owners.PlacementSettings;
+import io.herald.placement.spread.SpreadSettings;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -42,6 +42,7 @@ public record AllocatorSettings(
         ignoreExcludeLabel,
         honourExcludeLabelStrictly,
         followPods,
+        moveOnCordon,
         PlacementSettings.DEFAULT_MAX_CANDIDATES,
         node);
   }

@@ -3,12 +3,12 @@ package io.herald.allocator;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.LastDecision;
-import io.herald.allocator.placement.Unannounced;
-import io.herald.allocator.plan.Move;
+import io.herald.allocator.report.Move;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.Unannounced;
 import java.util.List;
 import java.util.Map;
 

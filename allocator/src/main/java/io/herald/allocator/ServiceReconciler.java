@@ -7,29 +7,33 @@ import io.herald.allocator.allocation.AllocationState;
 import io.herald.allocator.allocation.AllocationState.WriteResult;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.DecisionPass;
-import io.herald.allocator.placement.PlacementInput;
-import io.herald.allocator.placement.PlacementResult;
-import io.herald.allocator.placement.Unannounced;
-import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.FailedWrites;
+import io.herald.allocator.report.Move;
+import io.herald.allocator.report.Moves;
 import io.herald.allocator.report.RefusedStatuses;
 import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.report.ServiceConditions;
-import io.herald.allocator.routing.Routers;
-import io.herald.allocator.routing.Routes;
 import io.herald.allocator.routing.RoutingActor;
-import io.herald.allocator.routing.RoutingResult;
 import io.herald.model.api.Event;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.Configuration;
 import io.herald.model.net.IpAddress;
-import io.herald.model.report.SpeakerReport;
+import io.herald.model.plan.Plan;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.PlacementInput;
+import io.herald.placement.owners.PlacementResult;
+import io.herald.placement.owners.Unannounced;
+import io.herald.placement.plan.Planner;
+import io.herald.placement.plan.PlannerInput;
+import io.herald.placement.plan.PlannerInput.SpeakerRoster;
+import io.herald.placement.routes.Routers;
+import io.herald.placement.routes.Routes;
+import io.herald.placement.routes.RoutingResult;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -55,9 +59,7 @@ final class ServiceReconciler {
    * The inputs of one allocation pass.
    *
    * @param snapshot the state of the cluster, which must include a valid configuration
-   * @param speakers the reports of the live speakers
-   * @param expectedSpeakers the nodes that have a speaker's pod, as far as that is known
-   * @param deadNodes the nodes that the allocator's speaker finds to be down
+   * @param term the Lease's term number, which is 0 while the Lease has not been acquired
    * @param state {@link AllocatorState#PLANNING} or {@link AllocatorState#ALLOCATING}
    * @param mayPlace whether enough speakers have reported to choose owners
    * @param routers the nodes' BGP routers and the state of their sessions
@@ -65,9 +67,8 @@ final class ServiceReconciler {
   record Pass(
       ClusterSnapshot snapshot,
       Planner planner,
-      Collection<SpeakerReport> speakers,
-      Set<String> expectedSpeakers,
-      Set<String> deadNodes,
+      SpeakerRoster speakers,
+      long term,
       AllocatorState state,
       boolean mayPlace,
       Routers routers,
@@ -96,7 +97,8 @@ final class ServiceReconciler {
    * @param unannounced the reason for each Service that is announced neither on layer 2 nor over
    *     BGP
    */
-  record Placed(PlacementResult result, Map<ServiceKey, Unannounced> unannounced) {}
+  record Placed(
+      PlacementInput input, PlacementResult result, Map<ServiceKey, Unannounced> unannounced) {}
 
   /**
    * The result of an allocation pass.
@@ -128,6 +130,8 @@ final class ServiceReconciler {
   private final Consumer<StatusUpdate> writeStatus;
   private final Consumer<Event> publishEvent;
   private final Consumer<RoutingActor.Decided> publishRoutes;
+  private final Consumer<Plan> publishPlan;
+  private final Moves moves = new Moves();
   private final ReportedClaims reportedClaims;
   private final ServiceConditions conditions;
   private final Routes routes;
@@ -167,7 +171,9 @@ final class ServiceReconciler {
       Consumer<StatusUpdate> writeStatus,
       Consumer<Event> publishEvent,
       Consumer<RoutingActor.Decided> publishRoutes,
+      Consumer<Plan> publishPlan,
       ReportedClaims reportedClaims) {
+    this.publishPlan = publishPlan;
     this.settings = settings;
     this.writeStatus = writeStatus;
     this.publishEvent = publishEvent;
@@ -224,7 +230,7 @@ final class ServiceReconciler {
     Map<ServiceKey, List<IpAddress>> held = allocation.heldBeingWritten();
     return Optional.of(
         UnannouncedReasons.ofServices(
-            pass.planner().preview(placementInput(pass, expected, held)),
+            pass.planner().preview(expected, held, pass.speakers().live()),
             routes.preview(expected, held, pass.routers())));
   }
 
@@ -248,30 +254,37 @@ final class ServiceReconciler {
     }
     ClusterSnapshot snapshot = pass.snapshot();
     reportedClaims.retainServices(snapshot.services().keySet());
-    PlacementInput input = placementInput(pass, snapshot, addresses.toAnnounce());
-    PlacementResult placement = pass.planner().place(input, routing.addresses(), pass.nanos());
+    Planner planner = pass.planner();
+    Planner.Planned planned =
+        planner.place(
+            new PlannerInput(
+                snapshot,
+                addresses.toAnnounce(),
+                pass.speakers(),
+                reportedClaims.newerThan(planner.plan()),
+                adopted,
+                routing.addresses(),
+                pass.term(),
+                pass.nanos()));
+    PlacementResult placement = planned.result();
+    if (planned.changed()) {
+      publishPlan.accept(planner.plan());
+      moves.update(planned.input().previous(), placement, Instant.now());
+    }
+    planned.newEvents().forEach(publishEvent);
     adopted.clear();
     Map<ServiceKey, Unannounced> unannounced =
         UnannouncedReasons.ofServices(placement.unannouncedServices(), routing);
     return Optional.of(
         new Placed(
-            placement, UnannouncedReasons.withInvalidObject(unannounced, snapshot.problems())));
+            planned.input(),
+            placement,
+            UnannouncedReasons.withInvalidObject(unannounced, snapshot.problems())));
   }
 
-  private PlacementInput placementInput(
-      Pass pass, ClusterSnapshot snapshot, Map<ServiceKey, List<IpAddress>> addresses) {
-    Planner planner = pass.planner();
-    return new PlacementInput(
-        snapshot,
-        addresses,
-        List.copyOf(pass.speakers()),
-        planner.plan(),
-        reportedClaims.newerThan(planner.plan()),
-        adopted,
-        planner.podTimeline(pass.snapshot(), pass.speakers(), pass.nanos()),
-        planner.unservedAddresses(pass.speakers(), pass.nanos()),
-        planner.placedEarly(
-            pass.speakers(), pass.expectedSpeakers(), snapshot.nodes().size(), pass.nanos()));
+  /** Returns the last change of owner that this allocator has made for each address. */
+  Map<IpAddress, Move> moves() {
+    return moves.last();
   }
 
   /**
@@ -319,17 +332,12 @@ final class ServiceReconciler {
         pass.allocationSettings(),
         addresses.result(),
         settings.placement(),
-        new PlacementInput(
-            pass.snapshot(),
-            addresses.toAnnounce(),
-            List.copyOf(pass.speakers()),
-            pass.planner().plan(),
-            Set.of()),
+        owners.input().after(pass.planner().plan()),
         owners.result(),
         routing,
         owners.unannounced(),
         leftOut,
-        pass.deadNodes());
+        pass.speakers().deadNodes());
   }
 
   /**

@@ -1,13 +1,13 @@
 package io.herald.allocator;
 
-import io.herald.allocator.placement.PlacementResult;
-import io.herald.allocator.placement.Unannounced;
-import io.herald.allocator.placement.Unannounced.Cause;
-import io.herald.allocator.routing.RoutingResult;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpAddress;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.PlacementResult;
+import io.herald.placement.owners.Unannounced;
+import io.herald.placement.owners.Unannounced.Cause;
+import io.herald.placement.routes.RoutingResult;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

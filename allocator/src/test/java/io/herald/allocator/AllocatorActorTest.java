@@ -1,8 +1,8 @@
 package io.herald.allocator;
 
-import static io.herald.allocator.ServiceBuilder.addresses;
-import static io.herald.allocator.ServiceBuilder.service;
 import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.ServiceBuilder.addresses;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

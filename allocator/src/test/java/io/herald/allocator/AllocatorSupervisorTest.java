@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.KubernetesApi;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -22,6 +22,8 @@ import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.testing.Pools;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,11 +3,7 @@ package io.herald.allocator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.allocation.AllocationSettings;
-import io.herald.allocator.placement.PlacementSettings;
-import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.ReportedClaims;
-import io.herald.allocator.routing.Routers;
-import io.herald.allocator.spread.SpreadSettings;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.Configuration;
 import io.herald.model.config.L2Advertisement;
@@ -25,10 +21,18 @@ import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
+import io.herald.model.testing.Pools;
+import io.herald.model.testing.ServiceBuilder;
+import io.herald.placement.owners.PlacementSettings;
+import io.herald.placement.plan.Planner;
+import io.herald.placement.plan.PlannerInput.SpeakerRoster;
+import io.herald.placement.routes.Routers;
+import io.herald.placement.spread.SpreadSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -41,14 +45,10 @@ class ServiceReconcilerTest {
 
   private final Planner planner =
       new Planner(
-          () -> 1,
           Plan.EMPTY,
           /* coldStart= */ false,
           new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "a"),
-          Set::of,
-          List::of,
-          plan -> {},
-          event -> {});
+          new Random(1));
   private final ServiceReconciler reconciler =
       new ServiceReconciler(
           new AllocatorSettings(
@@ -64,6 +64,7 @@ class ServiceReconcilerTest {
           update -> {},
           event -> {},
           routes -> {},
+          plan -> {},
           new ReportedClaims(event -> {}));
 
   @Test
@@ -113,9 +114,8 @@ class ServiceReconcilerTest {
         new ServiceReconciler.Pass(
             snapshot,
             planner,
-            SPEAKERS,
-            Set.of(),
-            Set.of(),
+            SpeakerRoster.of(SPEAKERS),
+            1,
             AllocatorState.ALLOCATING,
             true,
             Routers.of(Map.of()),

@@ -4,6 +4,7 @@ import io.herald.allocator.allocation.Unassigned.Cause;
 import io.herald.model.config.AddressPool;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.LastAddresses;

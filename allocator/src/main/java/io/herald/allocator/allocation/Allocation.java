@@ -1,6 +1,7 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;

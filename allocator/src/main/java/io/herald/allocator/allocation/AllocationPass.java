@@ -7,6 +7,7 @@ import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.Configuration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Labels;

@@ -6,6 +6,7 @@ import io.herald.model.config.AddressPool;
 import io.herald.model.config.DhcpLease;
 import io.herald.model.config.PoolNetwork;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.herald.allocator.allocation;
 
 import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;

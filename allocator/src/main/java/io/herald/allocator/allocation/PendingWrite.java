@@ -2,6 +2,7 @@ package io.herald.allocator.allocation;
 
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Optional;

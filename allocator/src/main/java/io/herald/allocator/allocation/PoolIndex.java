@@ -1,6 +1,7 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.config.AddressPool;
+import io.herald.model.config.PoolRanges;
 import io.herald.model.config.ServiceAllocation;
 import io.herald.model.meta.LabelSelector;
 import io.herald.model.net.IpAddress;
@@ -14,18 +15,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The pools of one configuration, indexed by address and by name. */
 public final class PoolIndex {
 
-  private record Part(IpRange range, AddressPool pool) {}
-
   private final Map<String, AddressPool> byName = new HashMap<>();
-  private final NavigableMap<IpAddress, Part> byFirstAddress = new TreeMap<>();
+  private final PoolRanges ranges;
   private final List<AddressPool> autoAssignPools;
   private final List<AddressPool> networkPools;
   private final Map<String, Map<String, String>> namespaceLabels;
@@ -39,8 +36,8 @@ public final class PoolIndex {
     this.namespaceLabels = namespaceLabels;
     for (AddressPool pool : pools) {
       byName.put(pool.name(), pool);
-      pool.ranges().forEach(range -> byFirstAddress.put(range.first(), new Part(range, pool)));
     }
+    ranges = new PoolRanges(pools);
     networkPools = pools.stream().filter(pool -> pool.network().isUsed()).toList();
     autoAssignPools =
         pools.stream()
@@ -114,10 +111,7 @@ public final class PoolIndex {
    * pool from allocating it.
    */
   public Optional<AddressPool> covering(IpAddress address) {
-    return Optional.ofNullable(byFirstAddress.floorEntry(address))
-        .map(Map.Entry::getValue)
-        .filter(part -> part.range().contains(address))
-        .map(Part::pool);
+    return ranges.covering(address);
   }
 
   /** Returns the pool that may allocate all of these addresses. */
@@ -142,10 +136,8 @@ public final class PoolIndex {
   List<AddressPool> intersect(AddressPool pool, Service service, Optional<String> requested) {
     Map<AddressPool, List<IpRange>> common = new LinkedHashMap<>();
     for (IpRange range : pool.ranges()) {
-      IpAddress below = byFirstAddress.floorKey(range.first());
-      IpAddress from = below == null ? range.first() : below;
-      for (Part part : byFirstAddress.subMap(from, true, range.last(), true).values()) {
-        if (part.range().overlaps(range) && mayAllocate(part.pool(), service, requested)) {
+      for (PoolRanges.Part part : ranges.overlapping(range)) {
+        if (mayAllocate(part.pool(), service, requested)) {
           common
               .computeIfAbsent(part.pool(), unused -> new ArrayList<>())
               .add(part.range().intersection(range));

@@ -3,6 +3,7 @@ package io.herald.allocator.allocation;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.SpecialAddresses;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.ArrayList;

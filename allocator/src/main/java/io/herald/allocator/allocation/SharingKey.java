@@ -1,5 +1,6 @@
 package io.herald.allocator.allocation;
 
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;

@@ -1,5 +1,6 @@
 package io.herald.allocator.allocation;
 
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -1,8 +1,5 @@
 package io.herald.allocator.explain;
 
-import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.placement.NodeHealth;
-import io.herald.allocator.placement.Unannounced;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.config.NetworkState;
@@ -13,11 +10,14 @@ import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.IneffectiveField;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
+import io.herald.placement.owners.NodeHealth;
+import io.herald.placement.owners.Unannounced;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,18 +1,18 @@
 package io.herald.allocator.explain;
 
-import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.allocation.PoolIndex;
-import io.herald.allocator.placement.Placement;
-import io.herald.allocator.placement.PlacementInput;
-import io.herald.allocator.placement.PlacementSettings;
-import io.herald.allocator.placement.Unannounced;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.Configuration;
+import io.herald.model.config.PoolRanges;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Node;
+import io.herald.placement.owners.Placement;
+import io.herald.placement.owners.PlacementInput;
+import io.herald.placement.owners.PlacementSettings;
+import io.herald.placement.owners.Unannounced;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -77,9 +77,8 @@ public record PlacementAnswer(List<Group> groups) {
                 .filter(assignment -> assignment.isOwnedBy(drained))
                 .map(Assignment::address)
                 .toList());
-    PoolIndex pools =
-        new PoolIndex(
-            pass.snapshot().configuration().map(Configuration::pools).orElse(List.of()), Map.of());
+    PoolRanges pools =
+        new PoolRanges(pass.snapshot().configuration().map(Configuration::pools).orElse(List.of()));
     Map<Situation, List<String>> groups = new LinkedHashMap<>();
     Placement.bestRanked(input, settings)
         .forEach(

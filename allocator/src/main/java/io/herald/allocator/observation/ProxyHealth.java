@@ -1,5 +1,6 @@
 package io.herald.allocator.observation;
 
+import io.herald.placement.history.LocalTraffic;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>A speaker does not lose its addresses merely because it is unreachable. The allocator's own
  * node may be the one that is stalled or cut off, and if the speaker's node is really dead, a
  * standby takes over without waiting for a new plan. See {@link
- * io.herald.allocator.placement.UnreachableOwners}.
+ * io.herald.placement.owners.UnreachableOwners}.
  */
 public final class SpeakerWatch {
 

@@ -1,12 +1,12 @@
 package io.herald.allocator.report;
 
-import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.api.Event;
 import io.herald.model.api.EventReason;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.Unannounced.Cause;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.herald.allocator.report;
 
 import io.herald.allocator.allocation.Unassigned;
-import io.herald.allocator.placement.Unannounced;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.Unannounced;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.herald.allocator.report;
 
-import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.Unannounced.Cause;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.herald.allocator.report;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.model.api.Event;
 import io.herald.model.api.EventReason;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.problem.ProblemCode;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;

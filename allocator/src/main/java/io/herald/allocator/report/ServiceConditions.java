@@ -1,17 +1,17 @@
 package io.herald.allocator.report;
 
 import io.herald.allocator.allocation.AllocationResult;
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.allocation.Unassigned;
-import io.herald.allocator.placement.Unannounced;
 import io.herald.model.api.Event;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.Unannounced;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

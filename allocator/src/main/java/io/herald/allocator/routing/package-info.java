@@ -1,6 +1,6 @@
 /**
- * Decides which routes each node advertises over BGP, and replicates the routes and the BGP
- * neighbors to the speakers. Start reading at {@link io.herald.allocator.routing.RoutingDecision}.
+ * Replicates the BGP routes and neighbors to the speakers, and reports on their sessions. Start
+ * reading at {@link io.herald.allocator.routing.RoutingActor}.
  */
 @NullMarked
 package io.herald.allocator.routing;

@@ -1,13 +1,13 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.ServiceBuilder;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.snapshot.IpFamilyPolicy;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,21 +1,22 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.Pools;
-import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.AllocationState.WriteResult;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.AddressPool;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.testing.Pools;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.snapshot.ClusterSnapshot;

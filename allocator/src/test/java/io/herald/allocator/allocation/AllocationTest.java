@@ -1,13 +1,13 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.avoidingBuggy;
-import static io.herald.allocator.Pools.forNamespaces;
-import static io.herald.allocator.Pools.forNamespacesWith;
-import static io.herald.allocator.Pools.forServicesWith;
-import static io.herald.allocator.Pools.manual;
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.Pools.reserved;
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.Pools.avoidingBuggy;
+import static io.herald.model.testing.Pools.forNamespaces;
+import static io.herald.model.testing.Pools.forNamespacesWith;
+import static io.herald.model.testing.Pools.forServicesWith;
+import static io.herald.model.testing.Pools.manual;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.Pools.reserved;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.api.Event;
@@ -387,7 +387,7 @@ class AllocationTest {
     assertThat(api.status("s5")).isEmpty();
   }
 
-  private static io.herald.allocator.ServiceBuilder gold(String name) {
+  private static io.herald.model.testing.ServiceBuilder gold(String name) {
     return service(name).labels(Map.of("tier", "gold"));
   }
 
@@ -397,8 +397,8 @@ class AllocationTest {
         new io.herald.model.config.ServiceAllocation(
             1,
             Set.of("team"),
-            List.of(io.herald.allocator.Pools.selector("kind", "prod")),
-            List.of(io.herald.allocator.Pools.selector("tier", "gold")));
+            List.of(io.herald.model.testing.Pools.selector("kind", "prod")),
+            List.of(io.herald.model.testing.Pools.selector("tier", "gold")));
     Apiserver api = Apiserver.with(reserved(pool("p", "10.0.0.0/24"), rule));
     api.namespaces.put("shop", Map.of("kind", "prod"));
     api.namespaces.put("team", Map.of());

@@ -1,10 +1,11 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.ServiceBuilder;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
+import io.herald.model.testing.ServiceBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,6 +1,5 @@
 package io.herald.allocator.allocation;
 
-import io.herald.allocator.ServiceBuilder;
 import io.herald.model.api.Event;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.AddressPool;
@@ -15,6 +14,7 @@ import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

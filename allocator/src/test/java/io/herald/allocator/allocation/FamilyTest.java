@@ -1,10 +1,10 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.ServiceBuilder.service;
 import static io.herald.model.snapshot.IpFamilyPolicy.PREFER_DUAL_STACK;
 import static io.herald.model.snapshot.IpFamilyPolicy.REQUIRE_DUAL_STACK;
 import static io.herald.model.snapshot.IpFamilyPolicy.SINGLE_STACK;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.config.AddressPool;

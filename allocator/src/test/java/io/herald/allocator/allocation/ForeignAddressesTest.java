@@ -1,18 +1,18 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.forNamespaces;
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.Pools.reserved;
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.Pools.forNamespaces;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.Pools.reserved;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.ServiceBuilder;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.Service;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

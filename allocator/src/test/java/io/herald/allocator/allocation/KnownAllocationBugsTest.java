@@ -1,9 +1,9 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.manual;
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.ServiceBuilder.service;
 import static io.herald.model.snapshot.IpFamilyPolicy.PREFER_DUAL_STACK;
+import static io.herald.model.testing.Pools.manual;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -225,9 +225,9 @@ class KnownAllocationBugsTest {
     Apiserver api =
         Apiserver.with(
                 pool("any", "10.9.0.0/24"),
-                io.herald.allocator.Pools.reserved(
+                io.herald.model.testing.Pools.reserved(
                     pool("gold", "10.0.0.0/24"),
-                    io.herald.allocator.Pools.forServicesWith(1, "tier", "gold")))
+                    io.herald.model.testing.Pools.forServicesWith(1, "tier", "gold")))
             .apply(service("s").labels(Map.of("tier", "gold")));
     api.reconcile();
     assertThat(api.status("s")).containsExactly("10.0.0.0");

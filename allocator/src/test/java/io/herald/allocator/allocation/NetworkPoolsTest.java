@@ -1,10 +1,8 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.Pools;
-import io.herald.allocator.ServiceBuilder;
 import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.dynamicpools.tracking.PoolDemand;
 import io.herald.dynamicpools.tracking.PoolFacts;
@@ -28,6 +26,8 @@ import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.state.NetworkStateJson;
+import io.herald.model.testing.Pools;
+import io.herald.model.testing.ServiceBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,14 +1,13 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.avoidingBuggy;
-import static io.herald.allocator.Pools.forNamespaces;
-import static io.herald.allocator.Pools.manual;
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.Pools.reserved;
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.Pools.avoidingBuggy;
+import static io.herald.model.testing.Pools.forNamespaces;
+import static io.herald.model.testing.Pools.manual;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.Pools.reserved;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.ServiceBuilder;
 import io.herald.model.api.Event;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
@@ -17,6 +16,7 @@ import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.config.PendingConfiguration;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.snapshot.IpFamilyPolicy;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,11 +1,9 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.Pools;
-import io.herald.allocator.ServiceBuilder;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.Configuration;
@@ -15,6 +13,8 @@ import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.testing.Pools;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

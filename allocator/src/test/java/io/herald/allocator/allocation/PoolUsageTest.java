@@ -1,10 +1,9 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.avoidingBuggy;
-import static io.herald.allocator.Pools.pool;
+import static io.herald.model.testing.Pools.avoidingBuggy;
+import static io.herald.model.testing.Pools.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.ServiceBuilder;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.Configuration;
@@ -13,6 +12,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
 import io.herald.model.snapshot.Service;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

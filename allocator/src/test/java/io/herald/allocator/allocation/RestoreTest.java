@@ -1,11 +1,10 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.allocator.Pools.avoidingBuggy;
-import static io.herald.allocator.Pools.pool;
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.Pools.avoidingBuggy;
+import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.AllocationState.WriteResult;
 import io.herald.model.api.Event;
 import io.herald.model.api.StatusResult;
@@ -15,6 +14,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.ServiceAnnotation;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

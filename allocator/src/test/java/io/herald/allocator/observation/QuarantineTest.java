@@ -1,6 +1,6 @@
 package io.herald.allocator.observation;
 
-import static io.herald.allocator.Pools.pool;
+import static io.herald.model.testing.Pools.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.protocol.AllocatorCommand.Conflict;

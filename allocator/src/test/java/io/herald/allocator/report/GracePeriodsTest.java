@@ -2,8 +2,8 @@ package io.herald.allocator.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.ServiceBuilder;
 import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

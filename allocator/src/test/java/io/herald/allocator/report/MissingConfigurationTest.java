@@ -1,6 +1,6 @@
 package io.herald.allocator.report;
 
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.api.Event;

@@ -1,9 +1,8 @@
 package io.herald.allocator.report;
 
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.ServiceBuilder;
 import io.herald.model.api.Event;
 import io.herald.model.config.PendingConfiguration;
 import io.herald.model.net.IpAddress;
@@ -15,6 +14,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

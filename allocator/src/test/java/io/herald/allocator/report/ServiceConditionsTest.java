@@ -1,17 +1,13 @@
 package io.herald.allocator.report;
 
-import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.Pools;
-import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.AllocationState;
 import io.herald.allocator.allocation.AllocationWarnings;
-import io.herald.allocator.placement.Unannounced;
-import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.api.Event;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
@@ -24,6 +20,10 @@ import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.testing.Pools;
+import io.herald.model.testing.ServiceBuilder;
+import io.herald.placement.owners.Unannounced;
+import io.herald.placement.owners.Unannounced.Cause;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

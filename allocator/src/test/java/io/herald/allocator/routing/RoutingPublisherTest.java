@@ -20,6 +20,7 @@ import io.herald.model.routing.RoutedAddress;
 import io.herald.model.routing.Routing;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.FrameSize;
+import io.herald.model.testing.Peers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ class RoutingPublisherTest {
   }
 
   private static Neighbors neighbors(String password) {
-    BgpPeer peer = RoutedSite.peer("tor", "fd00::1").withPassword(password);
+    BgpPeer peer = Peers.peer("tor", "fd00::1").withPassword(password);
     BfdProfile profile =
         new BfdProfile(
             "fast",

@@ -1,9 +1,9 @@
 package io.herald.commands.check;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;

@@ -1,9 +1,5 @@
 package io.herald.commands.check;
 
-import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.noderules.NodeRulesAddressTable;
-import io.herald.allocator.noderules.VirtualMacRequests;
-import io.herald.allocator.placement.AddressHolders;
 import io.herald.commands.doctor.DoctorChecks;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.kubernetes.access.Tree;
@@ -13,12 +9,16 @@ import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeList;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
 import io.herald.model.table.Table;
+import io.herald.placement.noderules.NodeRulesAddressTable;
+import io.herald.placement.noderules.VirtualMacRequests;
+import io.herald.placement.owners.AddressHolders;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

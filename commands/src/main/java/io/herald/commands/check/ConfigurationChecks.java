@@ -2,7 +2,6 @@ package io.herald.commands.check;
 
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.explain.TargetPorts;
-import io.herald.allocator.placement.Unannounced;
 import io.herald.commands.cli.Output;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.Preview;
@@ -25,6 +24,7 @@ import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.Unannounced;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

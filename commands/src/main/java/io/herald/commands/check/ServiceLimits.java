@@ -1,16 +1,16 @@
 package io.herald.commands.check;
 
-import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.noderules.NodeRulesAddressTable;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
+import io.herald.placement.noderules.NodeRulesAddressTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

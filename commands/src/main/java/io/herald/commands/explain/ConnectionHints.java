@@ -1,12 +1,12 @@
 package io.herald.commands.explain;
 
-import io.herald.allocator.placement.Unannounced;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.json.Records;
 import io.herald.model.snapshot.Exposure;
+import io.herald.placement.owners.Unannounced;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.herald.commands.explain;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
@@ -19,6 +18,7 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Candidate;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;

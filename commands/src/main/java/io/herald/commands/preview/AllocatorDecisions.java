@@ -8,15 +8,6 @@ import io.herald.allocator.allocation.AllocationState;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.explain.DecisionPass;
-import io.herald.allocator.observation.ObservedNodes;
-import io.herald.allocator.placement.AddressHolders;
-import io.herald.allocator.placement.Placement;
-import io.herald.allocator.placement.PlacementInput;
-import io.herald.allocator.placement.PlacementResult;
-import io.herald.allocator.placement.PlacementSettings;
-import io.herald.allocator.placement.Unannounced;
-import io.herald.allocator.routing.RoutingDecision;
-import io.herald.allocator.routing.RoutingResult;
 import io.herald.dynamicpools.tracking.PoolFacts;
 import io.herald.dynamicpools.tracking.PoolTracker;
 import io.herald.model.api.Event;
@@ -33,6 +24,15 @@ import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.history.ObservedNodes;
+import io.herald.placement.owners.AddressHolders;
+import io.herald.placement.owners.Placement;
+import io.herald.placement.owners.PlacementInput;
+import io.herald.placement.owners.PlacementResult;
+import io.herald.placement.owners.PlacementSettings;
+import io.herald.placement.owners.Unannounced;
+import io.herald.placement.routes.RoutingDecision;
+import io.herald.placement.routes.RoutingResult;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -252,6 +252,6 @@ public final class AllocatorDecisions {
       links.put(report.node(), report.links());
       report.failure().ifPresent(failure -> failures.put(report.node(), failure));
     }
-    return new ObservedNodes().addTo(facts.snapshot(), links, failures, facts.speakers());
+    return new ObservedNodes().addTo(facts.snapshot(), links, failures, facts.speakers(), 0);
   }
 }

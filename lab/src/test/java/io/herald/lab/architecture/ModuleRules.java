@@ -41,6 +41,8 @@ final class ModuleRules {
           .definedBy("io.herald.packets..")
           .layer("dynamic-pools")
           .definedBy("io.herald.dynamicpools..")
+          .layer("placement")
+          .definedBy("io.herald.placement..")
           .layer("allocator")
           .definedBy("io.herald.allocator..")
           .layer("health")
@@ -71,8 +73,10 @@ final class ModuleRules {
           .mayOnlyAccessLayers("model")
           .whereLayer("dynamic-pools")
           .mayOnlyAccessLayers("model", "actors")
+          .whereLayer("placement")
+          .mayOnlyAccessLayers("model")
           .whereLayer("allocator")
-          .mayOnlyAccessLayers("model", "actors", "dynamic-pools")
+          .mayOnlyAccessLayers("model", "actors", "dynamic-pools", "placement")
           .whereLayer("health")
           .mayOnlyAccessLayers("model", "actors")
           .whereLayer("announcer")
@@ -150,6 +154,7 @@ final class ModuleRules {
               "io.herald.model..",
               "io.herald.configuration..",
               "io.herald.packets..",
+              "io.herald.placement..",
               "io.herald.datapath..",
               "io.herald.kubernetes..")
           .should()

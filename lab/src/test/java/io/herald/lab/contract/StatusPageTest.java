@@ -2,11 +2,11 @@ package io.herald.lab.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.lab.Checkout;
 import io.herald.model.api.EventReason;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.ServiceAnnotation;
+import io.herald.placement.owners.Unannounced.Cause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

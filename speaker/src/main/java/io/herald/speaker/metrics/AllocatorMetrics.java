@@ -2,9 +2,9 @@ package io.herald.speaker.metrics;
 
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.PoolUsage;
-import io.herald.allocator.placement.Unannounced;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.MacAddress;
+import io.herald.placement.owners.Unannounced;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;

@@ -1,15 +1,15 @@
 package io.herald.speaker.simulation;
 
-import io.herald.allocator.placement.Placement;
-import io.herald.allocator.placement.PlacementInput;
-import io.herald.allocator.placement.PlacementSettings;
-import io.herald.allocator.placement.UnreachableOwners;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
+import io.herald.placement.owners.Placement;
+import io.herald.placement.owners.PlacementInput;
+import io.herald.placement.owners.PlacementSettings;
+import io.herald.placement.owners.UnreachableOwners;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.herald.speaker.simulation;
 
-import io.herald.allocator.placement.PlacementInput;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.Configuration;
@@ -21,6 +20,7 @@ import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.placement.owners.PlacementInput;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,8 +1,5 @@
 package io.herald.lab.bench.scale;
 
-import io.herald.allocator.placement.Placement;
-import io.herald.allocator.placement.PlacementInput;
-import io.herald.allocator.placement.PlacementSettings;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.Configuration;
@@ -26,6 +23,9 @@ import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.placement.owners.Placement;
+import io.herald.placement.owners.PlacementInput;
+import io.herald.placement.owners.PlacementSettings;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,8 +1,0 @@
-/**
- * Computes each new plan from the previous one, and keeps the history and timing that placement
- * needs between allocation passes.
- */
-@NullMarked
-package io.herald.allocator.plan;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,203 @@
+package io.herald.placement.history;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Tracks which nodes can receive the traffic of Services with {@code externalTrafficPolicy: Local}.
+ * When a node gets its first pod of such a Service, it drops the traffic until its kube-proxy has
+ * processed that pod, which can take a second or more. So the node is used only once it is
+ * <em>verified</em>: its kube-proxy reports the pod in each of the Service's IP families, or has
+ * failed to for {@link #PROXY_TIMEOUT}. Not thread-safe.
+ */
+public final class LocalTraffic {
+
+  /**
+   * How long to wait for a kube-proxy to report a new pod. After this time the pod's node is used
+   * anyway, since the node probably has no kube-proxy, or a firewall blocks the health check.
+   */
+  static final Duration PROXY_TIMEOUT = Duration.ofSeconds(3);
+
+  /**
+   * A health check that asks a node's kube-proxy whether it sends a Service's traffic to a local
+   * pod.
+   *
+   * @param hosts the node's addresses to ask, one for each of the Service's IP families
+   * @param port the Service's {@code healthCheckNodePort}
+   */
+  public record ProxyCheck(ServiceKey service, String node, List<String> hosts, int port) {}
+
+  /** For each Service, the nodes whose kube-proxy is known to send traffic to a ready local pod. */
+  private final Map<ServiceKey, Set<String>> readyNodes = new HashMap<>();
+
+  /**
+   * For each Service, the nodes whose kube-proxy is known to send traffic to a local pod, even if
+   * that pod is terminating.
+   */
+  private final Map<ServiceKey, Set<String>> servingNodes = new HashMap<>();
+
+  private final Map<ProxyCheck, Long> pendingChecks = new HashMap<>();
+  private boolean initialized;
+
+  /**
+   * Finds the nodes that have got their first ready pod of a Service, and returns the checks of
+   * their kube-proxies that are not running yet. Pods that are ready in the allocator's first
+   * snapshot need no check.
+   */
+  public List<ProxyCheck> update(
+      ClusterSnapshot snapshot, Map<String, SpeakerReport> speakers, long nanos) {
+    Set<ServiceKey> local = new HashSet<>();
+    List<ProxyCheck> checks = new ArrayList<>();
+    for (Service service : snapshot.services().values()) {
+      if (service.localTrafficOnly() && service.healthCheckNodePort() != 0) {
+
+        local.add(service.key());
+        Endpoints endpoints = snapshot.endpointsOf(service.key());
+        Set<String> ready = verified(readyNodes, service.key(), endpoints.readyNodes());
+        verified(servingNodes, service.key(), endpoints.servingNodes());
+        for (String node : endpoints.readyNodes()) {
+          SpeakerReport speaker = speakers.get(node);
+          if (speaker != null && !ready.contains(node)) {
+            checks.add(
+                new ProxyCheck(
+                    service.key(),
+                    node,
+                    hosts(service, speaker, snapshot),
+                    service.healthCheckNodePort()));
+          }
+        }
+      }
+    }
+    initialized = true;
+    readyNodes.keySet().retainAll(local);
+    servingNodes.keySet().retainAll(local);
+    pendingChecks.keySet().retainAll(Set.copyOf(checks));
+    return checks.stream()
+        .filter(check -> pendingChecks.putIfAbsent(check, nanos) == null)
+        .toList();
+  }
+
+  /**
+   * Returns the node's addresses at which to ask its kube-proxy, one for each of the Service's IP
+   * families. kube-proxy syncs each family on its own, up to a second apart, and its health check
+   * answers only for the family in which it is asked.
+   */
+  private static List<String> hosts(
+      Service service, SpeakerReport speaker, ClusterSnapshot snapshot) {
+    String primary = speaker.memberId().host();
+    List<IpAddress> addresses =
+        Stream.concat(
+                IpAddress.tryParse(primary).stream(),
+                Stream.ofNullable(snapshot.nodes().get(speaker.node()))
+                    .flatMap(node -> node.addresses().stream())
+                    .sorted())
+            .toList();
+    List<String> hosts =
+        service.ipFamilies().stream()
+            .flatMap(
+                family -> addresses.stream().filter(address -> address.family() == family).limit(1))
+            .map(IpAddress::toString)
+            .toList();
+    return hosts.isEmpty() ? List.of(primary) : hosts;
+  }
+
+  /**
+   * Returns the nodes whose kube-proxy is known to send the Service's traffic to a local pod. Nodes
+   * that no longer have a pod are first removed from {@code known}.
+   *
+   * @param current the nodes that have a pod of the Service; in the first snapshot, their
+   *     kube-proxies are all assumed to be up to date
+   */
+  private Set<String> verified(
+      Map<ServiceKey, Set<String>> known, ServiceKey service, Set<String> current) {
+    Set<String> nodes =
+        known.computeIfAbsent(service, key -> new HashSet<>(initialized ? Set.of() : current));
+    nodes.retainAll(current);
+    return nodes;
+  }
+
+  /**
+   * Records the result of a kube-proxy's health check, and returns false if the check has to be
+   * repeated.
+   *
+   * @param serves whether the kube-proxy has reported a ready pod on its node
+   */
+  public boolean recordAnswer(ProxyCheck check, boolean serves, long nanos) {
+    Long since = pendingChecks.get(check);
+    if (since == null) {
+      return true;
+    }
+    if (!serves && nanos - since < PROXY_TIMEOUT.toNanos()) {
+      return false;
+    }
+    markVerified(check);
+    if (!serves) {
+      // The node's kube-proxy has not reported its new pod in time, so the node is used anyway. Do
+      // the same for the Service's other nodes that have waited at least as long. Otherwise this
+      // node would briefly be the only usable one, and the address would move to it needlessly.
+      List.copyOf(pendingChecks.entrySet()).stream()
+          .filter(other -> other.getKey().service().equals(check.service()))
+          .filter(other -> other.getValue() - since <= 0)
+          .forEach(other -> markVerified(other.getKey()));
+    }
+    return true;
+  }
+
+  private void markVerified(ProxyCheck check) {
+    pendingChecks.remove(check);
+    readyNodes.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
+    servingNodes.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
+  }
+
+  /**
+   * Returns the snapshot without the endpoints of nodes that would still drop a Service's traffic.
+   * Such a node has just got its first ready pod of the Service, but its kube-proxy does not yet
+   * report a local pod when the allocator asks at the Service's {@code healthCheckNodePort}. A
+   * Service keeps all its endpoints if none would remain.
+   */
+  public ClusterSnapshot withoutUnverified(ClusterSnapshot snapshot) {
+    if (pendingChecks.isEmpty()) {
+      return snapshot;
+    }
+    Map<ServiceKey, Endpoints> endpoints = new HashMap<>(snapshot.endpoints());
+    for (ProxyCheck check : pendingChecks.keySet()) {
+      endpoints.computeIfPresent(check.service(), (service, all) -> without(check, all));
+    }
+    endpoints.replaceAll(
+        (service, left) -> left.servingNodes().isEmpty() ? snapshot.endpointsOf(service) : left);
+    return snapshot.withEndpoints(endpoints);
+  }
+
+  private Endpoints without(ProxyCheck check, Endpoints all) {
+    SortedSet<String> serving = new TreeSet<>(all.servingNodes());
+    SortedSet<String> ready = new TreeSet<>(all.readyNodes());
+    if (!servingNodes.getOrDefault(check.service(), Set.of()).contains(check.node())) {
+      serving.remove(check.node());
+    }
+    ready.remove(check.node());
+    Map<String, Integer> counts = new HashMap<>(all.podCounts());
+    counts.put(check.node(), 0);
+    return new Endpoints(
+        all.anyServing(),
+        serving,
+        ready,
+        counts,
+        all.readyPods(),
+        all.unreadyPods(),
+        all.podNode());
+  }
+}

@@ -1,0 +1,271 @@
+package io.herald.placement.noderules;
+
+import io.herald.model.net.Cidr;
+import io.herald.model.net.Hashes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.ReadyPods;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.spread.Ports;
+import io.herald.model.table.Table;
+import io.herald.placement.owners.AddressHolders;
+import io.herald.placement.spread.SpreadInput;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Builds the table of addresses and pods from which the speakers derive their nftables rules. The
+ * table lists each announced address with its ports, pods, source ranges and gateway, and is
+ * replicated to all speakers beside the plan. The rules use it to send no traffic to the pods of
+ * dead nodes, answer ping, use virtual MAC addresses, and send replies through a gateway. The table
+ * is rebuilt for each update.
+ */
+public final class NodeRulesAddressTable {
+  /**
+   * The size limit for each of the parts in which the table of announced addresses is replicated,
+   * so that a part fits into one Akka message. Each source range counts as one, and so does each
+   * pod that is not ready, and each combination of a ready pod and a port.
+   */
+  public static final int MAX_PER_PART = 3000;
+
+  /**
+   * The most combinations of a pod and a port that the table of announced addresses lists for one
+   * Service. A larger Service is listed without pods, so Herald's nftables rules cannot steer its
+   * traffic away from pods on dead nodes.
+   */
+  public static final int MAX_PER_SERVICE = 1000;
+
+  private final ClusterSnapshot snapshot;
+  private final SortedMap<IpAddress, Set<ServiceKey>> users = new TreeMap<>();
+  private final Map<IpAddress, Set<IpAddress>> unreadyPods = new HashMap<>();
+  private final Plan plan;
+  private final Map<Long, String> nodeNames = new HashMap<>();
+  private final AddressHolders holders;
+  private final Set<IpAddress> virtual;
+
+  private NodeRulesAddressTable(SpreadInput input, Set<IpAddress> virtual) {
+    this.virtual = virtual;
+    snapshot = input.snapshot();
+    plan = input.plan();
+    holders = new AddressHolders(snapshot.nodes(), input.speakers().values());
+    snapshot.nodes().keySet().forEach(node -> nodeNames.put(Hashes.name(node), node));
+    input
+        .plan()
+        .assignments()
+        .forEach((address, planned) -> users.put(address, new TreeSet<>(planned.services())));
+    input
+        .routed()
+        .forEach(
+            routed ->
+                users
+                    .computeIfAbsent(routed.address(), unused -> new TreeSet<>())
+                    .add(routed.service()));
+    snapshot.services().values().forEach(this::addUnreadyPods);
+  }
+
+  /**
+   * Records a Service's pods that are present but not ready. It stops once an address has more than
+   * {@link #MAX_PER_SERVICE}, since none is listed then. The caller passes every Service, and not
+   * only those of the plan, because the plan omits a Service without a ready pod if it shares its
+   * address with another.
+   */
+  private void addUnreadyPods(Service service) {
+    for (IpAddress address :
+        service.localTrafficOnly() ? List.<IpAddress>of() : service.ingress()) {
+      for (IpAddress pod : snapshot.endpointsOf(service.key()).unreadyPods()) {
+        Set<IpAddress> pods = unreadyPods.computeIfAbsent(address, unused -> new HashSet<>());
+        if (pod.family() == address.family() && pods.size() <= MAX_PER_SERVICE) {
+          pods.add(pod);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the address's pods that are present but not ready, or empty if it has too many pods for
+   * the table to list them all.
+   */
+  private Optional<Set<IpAddress>> listedUnreadyPods(IpAddress address) {
+    Set<IpAddress> pods = unreadyPods.getOrDefault(address, Set.of());
+    boolean fits =
+        pods.size() <= MAX_PER_SERVICE
+            && services(address).stream()
+                .allMatch(
+                    service ->
+                        podPorts(service, allSlices(service, address.family())) <= MAX_PER_SERVICE);
+    return fits ? Optional.of(Set.copyOf(pods)) : Optional.empty();
+  }
+
+  /**
+   * Returns what the speakers' nftables rules need to know about each announced address, sorted by
+   * address.
+   *
+   * @param virtual the addresses that get a virtual MAC address
+   */
+  public static List<NodeRulesAddress> of(SpreadInput input, Set<IpAddress> virtual) {
+    return new NodeRulesAddressTable(input, virtual).entries();
+  }
+
+  /**
+   * Returns the table entry of each announced address. The table is replicated in parts, and if a
+   * part would exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges.
+   * For those addresses, the nodes neither avoid pods on dead nodes nor answer ping.
+   */
+  private List<NodeRulesAddress> entries() {
+    Map<IpAddress, Integer> sizes = new HashMap<>();
+    users
+        .keySet()
+        .forEach(
+            address ->
+                sizes.put(
+                    address,
+                    services(address).stream()
+                            .mapToInt(service -> size(service, address.family()))
+                            .sum()
+                        + listedUnreadyPods(address).map(Set::size).orElse(0)));
+    int[] used = new int[Table.PARTS];
+    SortedMap<IpAddress, NodeRulesAddress> entries = new TreeMap<>();
+    for (IpAddress address :
+        users.keySet().stream().sorted(Comparator.comparing(sizes::get)).toList()) {
+      int part = Table.partOf(address);
+      used[part] += sizes.get(address);
+      boolean fits = used[part] <= MAX_PER_PART;
+      List<Service> services = fits ? services(address) : List.of();
+      entries.put(
+          address,
+          new NodeRulesAddress(
+              address,
+              virtual.contains(address),
+              pingSources(address, services),
+              ports(services, address.family()),
+              snapshot.configuration().flatMap(configuration -> configuration.gatewayOf(address)),
+              fits ? listedUnreadyPods(address) : Optional.empty()));
+    }
+    return List.copyOf(entries.values());
+  }
+
+  private List<Service> services(IpAddress address) {
+    return users.get(address).stream()
+        .map(snapshot.services()::get)
+        .filter(service -> service != null && service.ingress().contains(address))
+        .toList();
+  }
+
+  private int size(Service service, IpFamily family) {
+    return service.exposure().sourceRanges().size() + podPorts(service, slices(service, family));
+  }
+
+  private static int podPorts(Service service, List<ReadyPods> slices) {
+    return service.exposure().ports().size() * slices.stream().mapToInt(ReadyPods::size).sum();
+  }
+
+  /**
+   * Returns the Service's ready pods of one IP family, by EndpointSlice, so that nodes can avoid
+   * pods on a dead node. Returns none if they exceed {@link #MAX_PER_SERVICE}. It also returns none
+   * with {@code externalTrafficPolicy: Local}, where a node uses only its own pods.
+   */
+  private List<ReadyPods> slices(Service service, IpFamily family) {
+    List<ReadyPods> slices = allSlices(service, family);
+    return podPorts(service, slices) > MAX_PER_SERVICE ? List.of() : slices;
+  }
+
+  private List<ReadyPods> allSlices(Service service, IpFamily family) {
+    return snapshot.endpointsOf(service.key()).readyPods().stream()
+        .filter(slice -> slice.family() == family && !service.localTrafficOnly())
+        .toList();
+  }
+
+  /**
+   * Returns the client networks from which Herald answers pings to the address. These are the
+   * source ranges that the address's Services allow, without ranges that another one contains.
+   * Returns none for an address on a node's interface, since that node's kernel answers ping
+   * itself. It also returns none while the address has no ready pod, so that ping shows the outage.
+   */
+  private List<Cidr> pingSources(IpAddress address, List<Service> services) {
+    if (!holders.of(address).isEmpty()
+        || plan.assignment(address).filter(Assignment::unready).isPresent()) {
+      return List.of();
+    }
+    List<Cidr> disjoint = new ArrayList<>();
+    services.stream()
+        .map(Service::exposure)
+        .flatMap(
+            exposure ->
+                exposure.restricted()
+                    ? exposure.sourceRanges().stream()
+                    : Stream.of(Link.DEFAULT_ROUTES.get(address.family())))
+        .filter(range -> range.address().family() == address.family())
+        .sorted(Comparator.comparing(Cidr::address).thenComparingInt(Cidr::prefixLength))
+        .forEachOrdered(
+            range -> {
+              if (disjoint.isEmpty()
+                  || !disjoint.get(disjoint.size() - 1).contains(range.address())) {
+                disjoint.add(range);
+              }
+            });
+    return List.copyOf(disjoint);
+  }
+
+  private List<NodeRulesAddress.Port> ports(List<Service> services, IpFamily family) {
+    SortedMap<String, NodeRulesAddress.Port> ports = new TreeMap<>();
+    for (Service service : services) {
+      List<ReadyPods> slices = slices(service, family);
+      boolean selective =
+          excludesClients(service.exposure(), family)
+              || service.clientAffinity()
+              || slices.stream().anyMatch(ReadyPods::hinted);
+      service
+          .exposure()
+          .ports()
+          .forEach(
+              (name, port) -> {
+                List<NodeRulesAddress.Pod> pods =
+                    slices.stream()
+                        .flatMap(slice -> pods(slice, name))
+                        .distinct()
+                        .sorted(Comparator.comparing(NodeRulesAddress.Pod::address))
+                        .toList();
+                if (!pods.isEmpty() && Ports.isTcpOrUdp(port)) {
+                  ports.putIfAbsent(
+                      port.toString(),
+                      new NodeRulesAddress.Port(port, selective, service.clientAffinity(), pods));
+                }
+              });
+    }
+    return List.copyOf(ports.values());
+  }
+
+  private static boolean excludesClients(Exposure exposure, IpFamily family) {
+    return exposure.restricted()
+        && !exposure.sourceRanges().contains(Link.DEFAULT_ROUTES.get(family));
+  }
+
+  private Stream<NodeRulesAddress.Pod> pods(ReadyPods slice, long portName) {
+    return slice.port(portName).stream()
+        .flatMap(
+            port ->
+                slice
+                    .pods()
+                    .map(
+                        pod ->
+                            new NodeRulesAddress.Pod(
+                                pod.address(), port, nodeNames.getOrDefault(pod.node(), ""))));
+  }
+}

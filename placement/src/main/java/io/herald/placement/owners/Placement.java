@@ -1,0 +1,259 @@
+package io.herald.placement.owners;
+
+import io.herald.model.api.Event;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.Configuration;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Computes the plan: which node answers ARP and NDP for each Service address, on which interfaces,
+ * and which nodes take over if it fails. Addresses that only BGP advertises need no owner; see
+ * {@code RoutingDecision}.
+ *
+ * <p>There are three steps:
+ *
+ * <ol>
+ *   <li>{@link Eligibility} finds the nodes that may announce each address, and ranks them by how
+ *       well they can serve it. A node is ruled out if, for example, no L2Advertisement selects it,
+ *       or it lacks a pod that {@code externalTrafficPolicy: Local} requires. It only ranks lower
+ *       if, for example, it lacks a default route or is shutting down, because a poor node is
+ *       better than none. {@link RankedNodes} defines the rank.
+ *   <li>{@link Ownership} chooses each owner, normally from the nodes of the highest rank. An
+ *       address stays where it is if it can, and a new one goes to the node that owns the fewest.
+ *   <li>{@link Standbys} orders the other eligible nodes, so that the addresses of a dead node are
+ *       divided evenly among several survivors.
+ * </ol>
+ *
+ * <p>A move can break connections, so an address moves only for a cause, such as a better-ranked
+ * node, a cordon or an operator's request. It moves for balance only once after a cold start
+ * ({@link StartupBalance}), and does not return to a former owner of equal rank. {@link
+ * PodLocality} decides when it follows its pods. Failover does not wait for the allocator: a
+ * standby takes over by itself and reports it, and the next plan confirms that node as the owner.
+ *
+ * <p>Placement does no I/O, reads no clock and keeps no state. Every plan is computed in full from
+ * a {@link PlacementInput}, so a new allocator is no special case. Rules that depend on time are
+ * applied to that input beforehand. The result includes an explanation for each address, which
+ * operators see.
+ *
+ * <p>A node whose speaker has no report in the input counts as dead here, although it may only be
+ * cut off or have its speaker restarted. The caller corrects the result for these cases with {@link
+ * UnreachableOwners} and then {@link OwnersWithoutSpeaker}.
+ */
+public final class Placement {
+
+  private Placement() {}
+
+  /**
+   * Computes the next plan. The result is stable: computing again, with the returned plan as the
+   * previous one and no other change, yields the same assignments. If the snapshot has no
+   * configuration of pools and advertisements, the previous plan is returned unchanged.
+   */
+  public static PlacementResult place(
+      PlacementInput input, PlacementSettings settings, PlanVersion version) {
+    return input
+        .snapshot()
+        .configuration()
+        .map(configuration -> place(input, configuration, settings, version))
+        .orElseGet(() -> noChange(input.previous()));
+  }
+
+  private static PlacementResult noChange(Plan plan) {
+    return new PlacementResult(
+        plan, new TreeMap<>(), new TreeMap<>(), Map.of(), Map.of(), List.of());
+  }
+
+  /**
+   * Returns, for each of the given addresses, the nodes that may not announce it, each with the
+   * reason. Addresses that no Service has are left out.
+   */
+  public static SortedMap<IpAddress, SortedMap<String, Refusal>> refusals(
+      PlacementInput input, PlacementSettings settings, Collection<IpAddress> addresses) {
+    SortedMap<IpAddress, SortedSet<ServiceKey>> services = byAddress(input);
+    services.keySet().retainAll(Set.copyOf(addresses));
+    SortedMap<IpAddress, SortedMap<String, Refusal>> refusals = new TreeMap<>();
+    input
+        .snapshot()
+        .configuration()
+        .map(configuration -> new Eligibility(input, configuration, settings))
+        .ifPresent(
+            eligibility ->
+                services.forEach(
+                    (address, users) ->
+                        refusals.put(address, eligibility.refusals(address, users))));
+    return refusals;
+  }
+
+  /**
+   * Returns the node that an address prefers because all pods of its Services are there. Returns
+   * empty if there is no such node, or if another node ranks higher.
+   */
+  public static Optional<String> podNode(
+      PlacementInput input, PlacementSettings settings, IpAddress address) {
+    SortedSet<ServiceKey> services = byAddress(input).getOrDefault(address, new TreeSet<>());
+    return input
+        .snapshot()
+        .configuration()
+        .map(configuration -> new Eligibility(input, configuration, settings))
+        .flatMap(eligibility -> eligibility.evaluate(address, services).eligibleNodes().podNode());
+  }
+
+  /**
+   * Returns the nodes of the highest rank for each address. Cordoned nodes are left out unless all
+   * nodes of that rank are cordoned.
+   */
+  public static SortedMap<IpAddress, Set<String>> bestRanked(
+      PlacementInput input, PlacementSettings settings) {
+    SortedMap<IpAddress, Set<String>> nodes = new TreeMap<>();
+    input
+        .snapshot()
+        .configuration()
+        .map(configuration -> new Eligibility(input, configuration, settings))
+        .ifPresent(
+            eligibility ->
+                byAddress(input)
+                    .forEach(
+                        (address, services) ->
+                            nodes.put(
+                                address,
+                                RankedNodes.avoidingCordons(
+                                        eligibility
+                                            .evaluate(address, services)
+                                            .eligibleNodes()
+                                            .best())
+                                    .stream()
+                                    .map(EligibleNode::node)
+                                    .collect(Collectors.toCollection(TreeSet::new)))));
+    return nodes;
+  }
+
+  private static PlacementResult place(
+      PlacementInput input,
+      Configuration configuration,
+      PlacementSettings settings,
+      PlanVersion version) {
+    Eligibility eligibility = new Eligibility(input, configuration, settings);
+    List<EvaluatedAddress> evaluatedAddresses = new ArrayList<>();
+    byAddress(input)
+        .forEach(
+            (address, services) -> evaluatedAddresses.add(eligibility.evaluate(address, services)));
+    Ownership ownership = new Ownership(input);
+    List<PlacedAddress> all = ownership.place(evaluatedAddresses);
+    Standbys standbys = new Standbys(all, ownership.addressCounts());
+    List<Assignment> assignments =
+        all.stream().map(placed -> assignment(placed, standbys, settings.maxCandidates())).toList();
+    TreeMap<IpAddress, String> explanations = new TreeMap<>();
+    all.forEach(placed -> explanations.put(placed.address(), placed.reason()));
+    List<Event> events =
+        Stream.concat(
+                evaluatedAddresses.stream().flatMap(evaluated -> evaluated.warnings().stream()),
+                ownership.cordonEvents(all, settings.node()))
+            .toList();
+    Plan plan = Plan.of(version, assignments, ranges(configuration)).sharing(input.previous());
+    SortedMap<IpAddress, Unannounced> addresses = unannounced(all);
+    Map<ServiceKey, Unannounced> services = unannouncedServices(all);
+    for (PlacedAddress placed : all) {
+      placed
+          .owner()
+          .filter(owner -> !placed.evaluated().isUnready())
+          .flatMap(owner -> eligibility.whyUnserved(placed.evaluated(), owner.node()))
+          .ifPresent(
+              why -> {
+                addresses.put(placed.address(), why);
+                placed
+                    .services()
+                    .forEach(
+                        service -> services.putIfAbsent(service, why.unservedAt(placed.address())));
+              });
+    }
+    return new PlacementResult(
+        plan, explanations, addresses, services, ownership.nodesWithLocalPods(), events);
+  }
+
+  private static SortedMap<IpAddress, Unannounced> unannounced(List<PlacedAddress> all) {
+    TreeMap<IpAddress, Unannounced> unannounced = new TreeMap<>();
+    for (PlacedAddress placed : all) {
+      if (placed.owner().isEmpty() || placed.evaluated().isUnready()) {
+        unannounced.put(placed.address(), placed.evaluated().reason());
+      }
+    }
+    return unannounced;
+  }
+
+  /**
+   * Returns the reason for each Service that is not announced at one of its addresses. If that
+   * applies to several of its addresses, the reason of the lowest address is used.
+   */
+  private static Map<ServiceKey, Unannounced> unannouncedServices(List<PlacedAddress> all) {
+    Map<ServiceKey, Unannounced> unannounced = new HashMap<>();
+    all.forEach(placed -> placed.unannounced().forEach(unannounced::putIfAbsent));
+    return unannounced;
+  }
+
+  private static Assignment assignment(PlacedAddress placed, Standbys standbys, int maxCandidates) {
+    List<Candidate> candidates = new ArrayList<>();
+    placed.owner().map(EligibleNode::asCandidate).ifPresent(candidates::add);
+    standbys.of(placed.address()).stream()
+        .limit(maxCandidates - 1L)
+        .map(EligibleNode::asCandidate)
+        .forEach(candidates::add);
+    boolean retiring =
+        candidates.size() > 1
+            && placed
+                .owner()
+                .flatMap(owner -> placed.evaluated().retiring(owner.node()))
+                .isPresent();
+    List<Candidate> fallbacks = placed.evaluated().eligibleNodes().possibleStandbys();
+    Optional<String> owner = placed.owner().map(EligibleNode::node);
+    return new Assignment(
+        placed.address(),
+        placed.services(),
+        candidates,
+        placed.epoch(),
+        retiring,
+        candidates.containsAll(fallbacks) ? List.of() : fallbacks,
+        placed.previous().map(before -> before.formerOwnersAfterMoveTo(owner)).orElse(List.of()),
+        placed.evaluated().isUnready());
+  }
+
+  private static SortedMap<IpAddress, SortedSet<ServiceKey>> byAddress(PlacementInput input) {
+    TreeMap<IpAddress, SortedSet<ServiceKey>> services = new TreeMap<>();
+    input
+        .addressesByService()
+        .forEach(
+            (service, addresses) -> {
+              if (input.snapshot().services().containsKey(service)) {
+                addresses.forEach(
+                    address ->
+                        services.computeIfAbsent(address, unused -> new TreeSet<>()).add(service));
+              }
+            });
+    return services;
+  }
+
+  private static List<IpRange> ranges(Configuration configuration) {
+    return configuration.pools().stream()
+        .map(AddressPool::ranges)
+        .flatMap(List::stream)
+        .sorted()
+        .toList();
+  }
+}

@@ -1,0 +1,160 @@
+package io.herald.placement.plan;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.ProbeTarget;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Picks the Service ports for the forwarding check, in which speakers probe Services through a node
+ * to test whether that node forwards traffic. The plan lists these targets for all speakers.
+ *
+ * <p>The targets are the API server's Service and, for each IP family, {@link #CLUSTER_PER_FAMILY}
+ * Services with {@code externalTrafficPolicy: Cluster} and {@link #LOCAL_PER_NODE} with {@code
+ * Local} on each node; {@link #MAX_TARGETS} at most. The oldest Services of each namespace are
+ * preferred, so that new Services do not change the choice. Services with source ranges or session
+ * affinity, or without a TCP port or a ready pod, are not probed. The time taken is linear in the
+ * number of Services and their nodes.
+ */
+final class ProbeTargets {
+
+  static final int CLUSTER_PER_FAMILY = 4;
+  static final int LOCAL_PER_NODE = 2;
+  static final int MAX_NODES = 32;
+  static final int MAX_TARGETS = 64;
+
+  private record Option(Service service, IpAddress address) {}
+
+  /**
+   * A group of Services of one IP family from which a few are picked for the probes that test
+   * whether nodes forward traffic.
+   *
+   * @param node the node on which the Services with {@code externalTrafficPolicy: Local} have pods;
+   *     empty for the Services with {@code Cluster}, which can be probed through any node
+   */
+  private record Group(IpFamily family, Optional<String> node) {}
+
+  /**
+   * The order of preference among possible probe targets: first Services with {@code
+   * externalTrafficPolicy: Cluster}, since they can be probed through every node, and then the
+   * oldest.
+   */
+  private static final Comparator<Option> ORDER =
+      Comparator.comparing((Option option) -> option.service().localTrafficOnly())
+          .thenComparing(option -> option.service().created())
+          .thenComparing(option -> option.service().key())
+          .thenComparing(option -> option.address().family());
+
+  private ProbeTargets() {}
+
+  /**
+   * Returns the Service ports that the speakers probe to test whether nodes forward traffic: the
+   * API server's Service, followed by a few of the Services that are announced on layer 2 or over
+   * BGP.
+   */
+  static List<ProbeTarget> pick(ClusterSnapshot snapshot, Plan plan, List<RoutedAddress> routed) {
+    Map<Group, TreeSet<Option>> groups = new HashMap<>();
+    for (Assignment assignment : plan.assignments().values()) {
+      if (assignment.owner().isPresent()) {
+        assignment.services().forEach(key -> offer(groups, snapshot, key, assignment.address()));
+      }
+    }
+    routed.forEach(route -> offer(groups, snapshot, route.service(), route.address()));
+
+    Map<Option, SortedSet<String>> chosen = new TreeMap<>(ORDER);
+    groups.forEach(
+        (group, options) -> {
+          for (Option option : options) {
+            SortedSet<String> nodes = chosen.computeIfAbsent(option, unused -> new TreeSet<>());
+            group.node().ifPresent(nodes::add);
+          }
+        });
+    Stream<ProbeTarget> tenants =
+        chosen.entrySet().stream().map(entry -> target(snapshot, entry.getKey(), entry.getValue()));
+    return Stream.concat(apiServer(snapshot).stream(), tenants).limit(MAX_TARGETS).toList();
+  }
+
+  private static Optional<ProbeTarget> apiServer(ClusterSnapshot snapshot) {
+    return Optional.ofNullable(snapshot.services().get(ServiceKey.API_SERVER))
+        .filter(service -> service.probePort() != 0 && !service.clusterIps().isEmpty())
+        .map(service -> ProbeTarget.ofApiServer(service.clusterIps().get(0), service.probePort()));
+  }
+
+  private static void offer(
+      Map<Group, TreeSet<Option>> groups,
+      ClusterSnapshot snapshot,
+      ServiceKey key,
+      IpAddress address) {
+    Service service = snapshot.services().get(key);
+    Set<String> ready = snapshot.endpointsOf(key).readyNodes();
+    if (service == null || service.probePort() == 0 || ready.isEmpty()) {
+      return;
+    }
+    boolean local = service.localTrafficOnly();
+    List<Optional<String>> nodes =
+        local ? ready.stream().map(Optional::of).toList() : List.of(Optional.empty());
+    for (Optional<String> node : nodes) {
+      TreeSet<Option> oldest =
+          groups.computeIfAbsent(new Group(address.family(), node), unused -> new TreeSet<>(ORDER));
+      // Add the Service as a possible target. If it has several addresses of this IP family, they
+      // compare as equal, so only the first is added.
+      oldest.add(new Option(service, address));
+      if (oldest.size() > (local ? LOCAL_PER_NODE : CLUSTER_PER_FAMILY)) {
+        oldest.remove(mostDispensable(oldest));
+      }
+    }
+  }
+
+  /**
+   * Returns the probe target to drop when there are too many: the newest Service whose namespace
+   * has an older one among them, or else the newest of all. This keeps one namespace from crowding
+   * out the others.
+   */
+  private static Option mostDispensable(TreeSet<Option> options) {
+    Set<String> namespaces = new HashSet<>();
+    Option dispensable = options.last();
+    for (Option option : options) {
+      if (!namespaces.add(option.service().key().namespace())) {
+        dispensable = option;
+      }
+    }
+    return dispensable;
+  }
+
+  /**
+   * Returns the address and port at which speakers probe a Service to test whether nodes forward
+   * traffic. With {@code externalTrafficPolicy: Local}, the result also lists up to {@link
+   * #MAX_NODES} nodes that have a ready pod. The nodes in {@code chosenFor} come first, because the
+   * Service was picked to test them.
+   */
+  private static ProbeTarget target(
+      ClusterSnapshot snapshot, Option option, Set<String> chosenFor) {
+    Service service = option.service();
+    Set<String> ready =
+        service.localTrafficOnly() ? snapshot.endpointsOf(service.key()).readyNodes() : Set.of();
+    return new ProbeTarget(
+        option.address(),
+        service.probePort(),
+        Stream.concat(chosenFor.stream(), ready.stream())
+            .distinct()
+            .limit(MAX_NODES)
+            .collect(Collectors.toSet()));
+  }
+}

@@ -1,0 +1,74 @@
+package io.herald.placement.owners;
+
+import static io.herald.model.testing.ServiceBuilder.service;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.model.report.DataPlane;
+import io.herald.model.report.MoveEffects;
+import io.herald.model.report.MoveEffects.Effect;
+import io.herald.model.report.MoveEffects.Kind;
+import io.herald.model.report.MoveEffects.Route;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServicePort;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MoveEffectsTest {
+
+  /**
+   * Each word of {@code services} is one Service at the address: a protocol, or TCP with affinity.
+   */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          TCP          | true  | false | KUBE_PROXY            | []
+          TCP          | false | false | KUBE_PROXY            | [TCP]
+          TCP          | false | true  | KUBE_PROXY            | []
+          TCP          | true  | false | CALICO_EBPF           | []
+          TCP          | true  | false | CILIUM_AND_KUBE_PROXY | [TCP]
+          TCP          | true  | true  | CILIUM_AND_KUBE_PROXY | [TCP]
+          UDP          | false | false | KUBE_PROXY            | [UDP]
+          TCP UDP      | true  | false | KUBE_PROXY            | [UDP]
+          TCP UDP      | true  | true  | KUBE_PROXY            | []
+          SCTP         | true  | true  | KUBE_PROXY            | [SCTP]
+          TCP affinity | true  | false | KUBE_PROXY            | [AFFINITY]
+          affinity     | true  | true  | KUBE_PROXY            | []
+          """)
+  void effects(
+      String services, boolean passesPackets, boolean spread, DataPlane target, String expected) {
+    var route =
+        new Route(
+            DataPlane.KUBE_PROXY,
+            target,
+            passesPackets ? Optional.empty() : Optional.of("no ring"),
+            spread);
+
+    assertThat(
+            MoveEffects.of(
+                Stream.of(services.split(" ", -1)).map(MoveEffectsTest::with).toList(), route))
+        .map(Effect::kind)
+        .hasToString(expected);
+  }
+
+  @Test
+  void unknownServices_areNeverHarmless() {
+    assertThat(MoveEffects.of(List.of(), Route.ideal(false)))
+        .map(Effect::kind)
+        .containsExactly(Kind.UNKNOWN);
+  }
+
+  private static Service with(String word) {
+    boolean affinity = word.equals("affinity");
+    var port = new ServicePort(affinity ? "TCP" : word, 80);
+    var builder = service("web").exposure(new Exposure(Map.of(1L, port), false, List.of()));
+    return (affinity ? builder.clientAffinity() : builder).build();
+  }
+}

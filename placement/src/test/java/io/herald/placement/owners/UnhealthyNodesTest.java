@@ -1,0 +1,285 @@
+package io.herald.placement.owners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.testing.ServiceBuilder;
+import io.herald.placement.history.ObservedNodes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Node "a" owns the address with epoch 4, and "b" and "c" are its standbys. */
+class UnhealthyNodesTest {
+
+  private static final String VIP = "192.168.1.210";
+  private static final NodeFailure FAILURE = NodeFailure.of(NodeFailure.Check.FORWARDING);
+
+  private final Site site = Site.with("a", "b", "c");
+  private final ObservedNodes observed = new ObservedNodes();
+  private final Map<String, NodeFailure> failures = new HashMap<>();
+  private final Set<String> missingSpeakers = new HashSet<>();
+  private final List<SpeakerReport> away = new ArrayList<>();
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # what                          | pods | fails | unknown | speaker of a | claim | after | problem
+          owner fails                     | abc  | a     |         | live         |       | bc    |
+          standby fails                   | abc  | b     |         | live         |       | ac    |
+          claim of a failing node         | abc  | b     |         | live         | b     | ac    |
+          only pod is on the failing node | a    | a     |         | live         |       | a     | NodeCheckFailed
+          all fail                        | abc  | abc   |         | live         |       | a     | NodeCheckFailed
+          lost owner fails                | abc  | a     |         | lost         |       | bc    |
+          away owner fails                | abc  | a     |         | away         |       | bc    |
+          lost owner is the last resort   | a    | a     |         | lost         |       | a     | NodeCheckFailed
+          away owner is the last resort   | a    | a     |         | away         |       | a     | NodeCheckFailed
+          only the away owner passes      | abc  | bc    |         | away         |       | a     |
+          owner is not Ready              | abc  |       | a       | live         |       | bca   |
+          away owner is not Ready         | abc  |       | a       | away         |       | bc    |
+          lost owner may be cut off       | abc  |       | a       | lost         |       | abc   |
+          most are not Ready              | abc  |       | ab      | live         |       | abc   |
+          only pod is on a Node not Ready | a    |       | a       | away         |       | a     |
+          not Ready is better than failed | ab   | a     | b       | live         |       | b     |
+          """)
+  void candidates(
+      String what,
+      String pods,
+      String fails,
+      String unknown,
+      String speaker,
+      String claim,
+      String after,
+      String problem) {
+    given(pods, fails, unknown, speaker, claim);
+
+    for (int pass = 0; pass < 2; pass++) {
+      place();
+
+      assertThat(site.candidates(VIP)).containsExactly(names(after));
+      assertThat(site.result.unannouncedServices().values())
+          .map(why -> why.cause().toString())
+          .isEqualTo(Stream.ofNullable(problem).toList());
+      assertThat(site.result.unannounced()).hasSize(problem == null ? 0 : 1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # fails | unknown | speaker of a | claim | cause
+                  |         | live         | b     | which stopped responding
+                  |         | lost         | b     | which stopped responding
+          a       |         | live         |       | which fails the forwarding check: it does not
+          a       |         | lost         | b     | which fails the forwarding check: it does not
+                  | a       | live         |       | whose Node is not Ready
+                  | a       | away         |       | whose Node is not Ready
+                  |         | leaving      |       | which is leaving
+                  |         | leaving      | b     | which is leaving
+          """)
+  void reasonForAMove_namesItsCause(
+      String fails, String unknown, String speaker, String claim, String cause) {
+    given("abc", fails, unknown, speaker, claim);
+    place();
+
+    assertThat(site.explanation(VIP)).startsWith("b took over from a, " + cause);
+  }
+
+  @Test
+  void lastResort_namesNodeAndCheck() {
+    given("a", "a", null, "live", null);
+    place();
+
+    assertThat(site.silence().get("s")).contains(VIP, "a, which " + FAILURE.describe());
+  }
+
+  @Test
+  void failureOfTheOtherFamily_movesNothing() {
+    given("abc", null, null, "live", null);
+    failures.put("a", new NodeFailure(NodeFailure.Check.FORWARDING, Set.of(IpFamily.IPV6)));
+    place();
+
+    assertThat(site.candidates(VIP)).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void recoveredNode_isAStandby_despiteItsStaleClaim() {
+    given("abc", "a", null, "live", "a");
+    place();
+    failures.clear();
+    place();
+
+    assertThat(site.candidates(VIP)).containsExactly("b", "c", "a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, false, false", "ab, false, true", "ab, true, false"})
+  void nodeInAnotherSubnet_doesNotCountAsAnnouncing(
+      String dead, boolean deleted, boolean reported) {
+    site.node("c", Map.of(), Site.link("eth0", 2, "10.0.0.9/24"));
+    given("abc", null, null, "live", null);
+    place();
+    for (String node : names(dead)) {
+      site.dies(node);
+      if (deleted) {
+        site.nodes.remove(node);
+      }
+    }
+    place();
+
+    assertThat(site.owner(VIP)).isEqualTo(dead.equals("a") ? "b" : "c");
+    assertThat(site.silence())
+        .hasSize(reported ? 1 : 0)
+        .allSatisfy(
+            (service, why) -> assertThat(why).startsWith("NoNodeInSubnet").endsWith("a, b"));
+  }
+
+  /**
+   * "+" is a healthy kube-proxy, "-" is one that is down, and "?" is one on a node with an older
+   * speaker.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "-++, abc, b",
+    "+-+, acb, c",
+    "--+, acb, c",
+    "-?+, abc, b",
+    "---, abc, b",
+    "?-?, abc, b"
+  })
+  void nodeWithoutKubeProxy_keepsItsAddresses_andIsTheLastChoiceForOthers(
+      String proxies, String candidates, String ownerOfNew) {
+    given("abc", null, null, "live", null);
+    for (int i = 0; i < proxies.length(); i++) {
+      KubeProxy state =
+          List.of(KubeProxy.HEALTHY, KubeProxy.DOWN, KubeProxy.UNKNOWN)
+              .get("+-?".indexOf(proxies.charAt(i)));
+      CheckReport checks = new CheckReport(CheckReport.Result.WORKS, state, Map.of(), List.of());
+      site.speakers.computeIfPresent(
+          names("abc")[i], (node, report) -> report.withChecks(Optional.empty(), checks));
+    }
+    place();
+    assertThat(site.candidates(VIP)).containsExactly(names(candidates));
+
+    site.servingOn("new", "a")
+        .service(
+            ServiceBuilder.service("new").annotation("herald.io/preferred-node", "b"),
+            "192.168.1.211");
+    place();
+    assertThat(site.owner("192.168.1.211")).isEqualTo(ownerOfNew);
+  }
+
+  @Test
+  void addressGoesToAnotherService_aNodeWithoutKubeProxyHasNoRulesForIt() {
+    site.speakers.replaceAll(
+        (node, report) -> {
+          KubeProxy state = node.equals("a") ? KubeProxy.DOWN : KubeProxy.HEALTHY;
+          return report.withChecks(
+              Optional.empty(),
+              new CheckReport(CheckReport.Result.WORKS, state, Map.of(), List.of()));
+        });
+    site.service(ServiceBuilder.service("old").ingress(VIP), VIP);
+    place();
+    assertThat(site.nodes.get("a").frozenRules()).contains(Set.of(IpAddress.parse(VIP)));
+
+    site.services.clear();
+    site.held.clear();
+    site.service(ServiceBuilder.service("new").ingress(VIP), VIP);
+    place();
+
+    assertThat(site.nodes.get("a").frozenRules()).contains(Set.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"abc, false, c", "ab, false, a", "abc, true, a"})
+  void unservedAddress_movesToTheServingNode_unlessThatIsNotEligibleOrItIsShared(
+      String pods, boolean shared, String owner) {
+    given(pods, null, null, "live", null);
+    if (shared) {
+      site.servingOn("other", names(pods)).service(ServiceBuilder.service("other").local(), VIP);
+    }
+    site.servedElsewhere("a", Map.of(IpAddress.parse(VIP), "c"));
+    place();
+    site.servedElsewhere("a", Map.of());
+    place();
+
+    assertThat(site.owner(VIP)).isEqualTo(owner);
+  }
+
+  private void given(
+      String pods,
+      @Nullable String fails,
+      @Nullable String unknown,
+      String speaker,
+      @Nullable String claim) {
+    site.servingOn("s", names(pods)).service(ServiceBuilder.service("s").local(), VIP);
+    List<Candidate> candidates =
+        Stream.of("a", "b", "c")
+            .map(node -> new Candidate(node, LinkSelection.of(List.of("eth0"))))
+            .toList();
+    site.plan =
+        Plan.of(
+            new PlanVersion(1, 1),
+            List.of(
+                new Assignment(
+                    IpAddress.parse(VIP), new TreeSet<>(site.services.keySet()), candidates, 4)),
+            List.of());
+    Stream.of(names(fails)).forEach(node -> failures.put(node, FAILURE));
+    Stream.of(names(unknown))
+        .forEach(
+            name -> site.nodes.computeIfPresent(name, (same, node) -> node.withReadyUnknown(true)));
+    Stream.of(names(claim)).forEach(node -> site.claim(VIP, node, 5));
+    if (speaker.equals("away")) {
+      away.add(site.speakers.get("a"));
+    }
+    if (speaker.equals("leaving")) {
+      site.leavingSpeaker("a");
+    } else if (!speaker.equals("live")) {
+      site.dies("a");
+      missingSpeakers.add("a");
+    }
+  }
+
+  private void place() {
+    Map<String, List<Link>> links = new HashMap<>();
+    site.speakers.forEach((node, report) -> links.put(node, report.links()));
+    site.nodes.putAll(
+        observed
+            .addTo(site.input().snapshot(), links, failures, site.speakers.values(), 0)
+            .nodes());
+    site.missing.clear();
+    site.missing.addAll(missingSpeakers);
+    site.speakersDown.clear();
+    site.speakersDown.addAll(away);
+    site.place(site.planner(false), 0);
+  }
+
+  private static String[] names(@Nullable String letters) {
+    return letters == null ? new String[0] : letters.split("");
+  }
+}

@@ -1,0 +1,34 @@
+package io.herald.placement.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class PlacementStartTest {
+
+  private final PlacementStart start = new PlacementStart();
+
+  @Test
+  void allSpeakersHaveReported_startsImmediatelyAndContinues() {
+    assertThat(start.tryStart(3, true)).isTrue();
+    assertThat(start.tryStart(2, false)).as("who is lost later holds up nothing").isTrue();
+    assertThat(start.hasStarted()).isTrue();
+  }
+
+  @Test
+  void aReportIsMissing_waits() {
+    assertThat(start.tryStart(1, false)).isFalse();
+    assertThat(start.hasStarted()).isFalse();
+    start.endWait();
+    assertThat(start.tryStart(1, false)).isTrue();
+  }
+
+  @Test
+  void noSpeakerHasReported_doesNotStart() {
+    start.endWait();
+    assertThat(start.tryStart(0, true)).isFalse();
+    assertThat(start.hasStarted()).isFalse();
+    assertThat(start.tryStart(1, true)).isTrue();
+    assertThat(start.tryStart(0, true)).as("nor later").isFalse();
+  }
+}

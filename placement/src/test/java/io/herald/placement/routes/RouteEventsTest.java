@@ -1,0 +1,46 @@
+package io.herald.placement.routes;
+
+import static io.herald.model.testing.ServiceBuilder.service;
+import static io.herald.placement.routes.RoutedSite.Ad.ad;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.model.api.Event;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RouteEventsTest {
+  private final List<Event> events = new ArrayList<>();
+  private final RoutedSite site =
+      RoutedSite.with("a", "b", "c", "d", "e", "f", "g").advertise(ad("x"));
+  private final Routes routes = new Routes(site.settings, events::add);
+
+  private List<String> pass() {
+    events.clear();
+    routes.route(site.snapshot(), site.held, Routers.UNKNOWN);
+    return events.stream().map(Event::message).toList();
+  }
+
+  @Test
+  void newService_causesOneEventForAllNodes() {
+    site.service(service("old"), "192.168.1.1");
+    assertThat(pass()).as("announced before this term").isEmpty();
+    site.service(service("web"), "192.168.1.2", "fd01::2");
+    assertThat(pass())
+        .containsExactly(
+            "announcing from node \"a\", \"b\", \"c\", \"d\", \"e\" and 2 more with protocol"
+                + " \"bgp\"");
+    assertThat(pass()).isEmpty();
+    site.service(service("web").uid("another"), "192.168.1.2");
+    assertThat(pass()).as("another one of this name").hasSize(1);
+  }
+
+  @Test
+  void warning_isReportedOnceWhileItLasts() {
+    site.service(service("web"), "192.168.1.2");
+    site.advertise(ad("x").localPref(1), ad("y").localPref(2));
+    pass();
+    assertThat(events).extracting(Event::reason).containsExactly("conflictingAdvertisements");
+    assertThat(pass()).isEmpty();
+  }
+}
