@@ -6,21 +6,22 @@ import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
-import io.herald.placement.owners.Placement;
-import io.herald.placement.owners.PlacementInput;
 import io.herald.placement.owners.PlacementSettings;
-import io.herald.placement.owners.UnreachableOwners;
+import io.herald.placement.plan.Planner;
+import io.herald.placement.plan.PlannerInput;
+import io.herald.placement.plan.PlannerInput.SpeakerRoster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
  * A model of the allocator, as far as it affects takeover. It is slow, needs the Lease, and uses
- * the real {@link Placement}.
+ * the real {@link Planner}.
  */
 final class Allocator {
   private static final long GONE = 6000 * World.MS;
@@ -37,6 +38,7 @@ final class Allocator {
   private final Speaker speaker;
   private final World world;
   private final Map<Claim, Long> reportedAt = new HashMap<>();
+  private Planner planner = plannerAfter(Plan.EMPTY);
   private long term;
   private long gainedAt;
   private long renewedAt = Long.MIN_VALUE / 2;
@@ -73,29 +75,46 @@ final class Allocator {
     if (term < before.version().term()) {
       return;
     }
-    PlanVersion version =
-        before.version().term() == term ? before.version().next() : new PlanVersion(term, 1);
-    Plan placed = place(before, version);
+    if (before.version().isAfter(planner.plan().version())) {
+      planner = plannerAfter(before);
+    }
+    Plan placed = place(before);
     List<Assignment> assignments = placed.assignments().values().stream().map(this::moved).toList();
-    Plan next = Plan.of(version, assignments, placed.pools());
-    if (!next.sameContent(before)) {
-      world.note(speaker.machine.name, "plans " + version);
+    // An operator's move reaches the planner as the newer plan of another allocator would.
+    Plan moved = Plan.of(versionAfter(placed), assignments, placed.pools());
+    Plan next = assignments.equals(List.copyOf(placed.assignments().values())) ? placed : moved;
+    if (next.version().isAfter(before.version())) {
+      world.note(speaker.machine.name, "plans " + next.version());
       speaker.adopt(next);
     }
   }
 
-  private Plan place(Plan before, PlanVersion version) {
+  private PlanVersion versionAfter(Plan plan) {
+    return plan.version().term() == term ? plan.version().next() : new PlanVersion(term, 1);
+  }
+
+  private static Planner plannerAfter(Plan plan) {
+    return new Planner(plan, false, SETTINGS, new Random(0));
+  }
+
+  private Plan place(Plan before) {
     Map<String, SpeakerReport> reports = speaker.reports();
     Set<String> outOfSight = new TreeSet<>(reports.keySet());
     outOfSight.removeIf(this::present);
     reports.keySet().removeAll(outOfSight);
-    PlacementInput input = world.services.input(reports.values(), before, takeovers(before));
-    return UnreachableOwners.keep(
-            Placement.place(input, SETTINGS, version),
-            input,
-            world.bug == Bug.PLAN_DROPS_UNREACHABLE_OWNERS ? Set.of() : outOfSight,
-            SETTINGS)
-        .plan();
+    Set<String> missing = world.bug == Bug.PLAN_DROPS_UNREACHABLE_OWNERS ? Set.of() : outOfSight;
+    planner.place(
+        new PlannerInput(
+            world.services.snapshot(),
+            world.services.held,
+            new SpeakerRoster(
+                List.copyOf(reports.values()), Set.of(), missing, List.of(), Set.of()),
+            takeovers(before),
+            Set.of(),
+            List.of(),
+            term,
+            world.now));
+    return planner.plan();
   }
 
   /** Returns the claims that reachable speakers report and that are not in the plan yet. */

@@ -8,9 +8,6 @@ import io.herald.model.config.PendingConfiguration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
-import io.herald.model.plan.Claim;
-import io.herald.model.plan.Plan;
-import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
@@ -20,7 +17,6 @@ import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
-import io.herald.placement.owners.PlacementInput;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -50,7 +46,7 @@ final class Services {
   private final Map<String, Node> nodes = new HashMap<>();
   private final Map<ServiceKey, Service> services = new HashMap<>();
   private final Map<ServiceKey, Endpoints> endpoints = new HashMap<>();
-  private final Map<ServiceKey, List<IpAddress>> held = new HashMap<>();
+  final Map<ServiceKey, List<IpAddress>> held = new HashMap<>();
 
   Services(List<Machine> machines, List<IpAddress> addresses) {
     machines.forEach(
@@ -80,18 +76,15 @@ final class Services {
     held.put(key, List.of(address));
   }
 
-  /** Returns the input for the allocator's decisions. */
-  PlacementInput input(Collection<SpeakerReport> speakers, Plan previous, Set<Claim> claims) {
-    ClusterSnapshot snapshot =
-        new ClusterSnapshot(
-            services,
-            endpoints,
-            nodes,
-            Map.of(),
-            Optional.of(EVERYWHERE),
-            List.of(),
-            PendingConfiguration.NONE);
-    return new PlacementInput(snapshot, held, List.copyOf(speakers), previous, claims);
+  ClusterSnapshot snapshot() {
+    return new ClusterSnapshot(
+        services,
+        endpoints,
+        nodes,
+        Map.of(),
+        Optional.of(EVERYWHERE),
+        List.of(),
+        PendingConfiguration.NONE);
   }
 
   private static Service service(ServiceKey key, boolean local) {

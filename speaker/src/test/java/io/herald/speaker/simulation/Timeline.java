@@ -2,15 +2,18 @@ package io.herald.speaker.simulation;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Collectors;
 
 /** The most recent events, for diagnosing a failure. */
-final class Timeline {
+public final class Timeline {
   private static final int KEPT = 120;
 
-  private final Deque<String> lines = new ArrayDeque<>();
+  private record Line(long nanos, String who, String what) {}
+
+  private final Deque<Line> lines = new ArrayDeque<>();
 
   void add(long nanos, String who, String what) {
-    lines.add("%10.3f s  %-8s %s".formatted(nanos / 1e9, who, what));
+    lines.add(new Line(nanos, who, what));
     if (lines.size() > KEPT) {
       lines.remove();
     }
@@ -18,6 +21,8 @@ final class Timeline {
 
   @Override
   public String toString() {
-    return String.join("\n", lines);
+    return lines.stream()
+        .map(line -> "%10.3f s  %-8s %s".formatted(line.nanos / 1e9, line.who, line.what))
+        .collect(Collectors.joining("\n"));
   }
 }

@@ -1,9 +1,10 @@
 package io.herald.speaker.simulation;
 
-final class Violation extends RuntimeException {
+/** Ends a run in which an invariant does not hold. */
+public final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  Violation(String message) {
+  public Violation(String message) {
     super(message);
   }
 }

@@ -9,14 +9,10 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Random;
 import java.util.function.Consumer;
 
-/** Nodes, the network between them, and time. */
-final class World {
-  static final long MS = 1_000_000;
-
+/** Nodes, and the network between them. */
+final class World extends VirtualTime {
   /** How long messages between actors are still lost after a partition has healed. */
   private static final long RECONNECT = 700 * MS;
 
@@ -26,9 +22,7 @@ final class World {
   /** The time that two clusters need to merge. Until then they exchange only heartbeats. */
   private static final long MERGE = 6_000 * MS;
 
-  final Random random;
   final Bug bug;
-  final Timeline timeline = new Timeline();
   final List<Machine> machines = new ArrayList<>();
   final List<IpAddress> addresses = new ArrayList<>();
   final Services services;
@@ -53,20 +47,8 @@ final class World {
   /** The probability that the allocator moves an address in each round, as an operator would. */
   double moves;
 
-  long now;
-  long steps;
-  private long order;
-  private final PriorityQueue<Event> events = new PriorityQueue<>();
-
-  private record Event(long at, long order, Runnable action) implements Comparable<Event> {
-    @Override
-    public int compareTo(Event other) {
-      return at != other.at ? Long.compare(at, other.at) : Long.compare(order, other.order);
-    }
-  }
-
   World(long seed, int nodes, int addressCount, Bug bug) {
-    this.random = new Random(seed);
+    super(seed);
     this.bug = bug;
     cut = new boolean[nodes][nodes];
     lanCut = new boolean[nodes][nodes];
@@ -90,25 +72,6 @@ final class World {
     } catch (UnknownHostException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  void at(long time, Runnable action) {
-    events.add(new Event(Math.max(time, now), order++, action));
-  }
-
-  void after(long delay, Runnable action) {
-    at(now + delay, action);
-  }
-
-  void run(long nanos) {
-    long end = now + nanos;
-    while (!events.isEmpty() && events.peek().at <= end) {
-      Event event = events.poll();
-      now = event.at;
-      steps++;
-      event.action.run();
-    }
-    now = end;
   }
 
   // ---- the network
@@ -263,9 +226,5 @@ final class World {
 
   Machine machine(String name) {
     return machines.stream().filter(m -> m.name.equals(name)).findFirst().orElseThrow();
-  }
-
-  void note(String who, String what) {
-    timeline.add(now, who, what);
   }
 }
