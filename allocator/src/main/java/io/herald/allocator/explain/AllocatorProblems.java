@@ -220,6 +220,7 @@ public final class AllocatorProblems {
   private Optional<Problem> ofEndpoints(Service service) {
     return Optional.ofNullable(pass.unannounced().get(service.key()))
         .filter(why -> why.cause() == Unannounced.Cause.NO_ENDPOINTS)
+        .filter(why -> !targetPorts(service).allWrong())
         .map(
             why ->
                 Problem.warning(ProblemCode.NO_ENDPOINTS, name(service), why.message(), why.fix()));

@@ -37,7 +37,8 @@ public record TargetPorts(List<Problem> problems, boolean allWrong) {
     // Report nothing if no pod is ready, or if the list of ports may be truncated. Herald reads
     // only the first ports of a Service and of an EndpointSlice, and the two may list them in a
     // different order, so a port could wrongly seem to be missing.
-    if (endpoints.readyPods().isEmpty() || ports.size() >= Exposure.MAX_PORTS) {
+    if ((endpoints.readyPods().isEmpty() && !endpoints.selectsPodsWithoutPorts())
+        || ports.size() >= Exposure.MAX_PORTS) {
       return new TargetPorts(List.of(), false);
     }
     List<Problem> problems = new ArrayList<>();
@@ -54,7 +55,7 @@ public record TargetPorts(List<Problem> problems, boolean allWrong) {
                     service.ref().toString(),
                     "its port "
                         + port
-                        + " refuses connections, because no ready pod has a port with the name in targetPort",
+                        + " leads to no pod, because no ready pod has a port with the name in targetPort",
                     "set targetPort in spec.ports to the number on which the pods listen, or give the container's port that name"));
           } else if (isRefused(service, port, refused)) {
             problems.add(

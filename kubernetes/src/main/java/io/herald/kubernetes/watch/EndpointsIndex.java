@@ -2,8 +2,10 @@ package io.herald.kubernetes.watch;
 
 import io.herald.model.net.Hashes;
 import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,12 +78,19 @@ final class EndpointsIndex {
    * Merges the EndpointSlices of one Service. If there are serving endpoints but none of them names
    * a node, every node counts as having one. Such an endpoint can be a placeholder in the Service
    * of a gateway, or a hand-written entry that points outside the cluster.
+   *
+   * <p>Kubernetes lists pods with different ports in different slices. A node whose pods lack some
+   * of the ports counts as serving but not as ready, so that a node that serves all ports ranks
+   * higher.
    */
   private Endpoints gather(Collection<Slice> parts) {
     boolean anyServing = parts.stream().anyMatch(Slice::anyServing);
     if (anyServing && parts.stream().allMatch(part -> part.serving().isEmpty())) {
       return new Endpoints(true, new TreeSet<>(nodes.values()));
     }
+    List<ReadyPods> readyPods = parts.stream().flatMap(part -> part.readyPods().stream()).toList();
+    Optional<ReadyPods> mostPorts =
+        readyPods.stream().max(Comparator.comparingInt(ReadyPods::portCount));
     TreeSet<String> serving = new TreeSet<>();
     TreeSet<String> ready = new TreeSet<>();
     Set<String> notTerminating = new HashSet<>();
@@ -89,9 +98,13 @@ final class EndpointsIndex {
     for (Slice part : parts) {
       serving.addAll(part.serving().resolve(nodes));
       notTerminating.addAll(part.notTerminating().resolve(nodes));
-      for (String node : part.ready().resolve(nodes)) {
-        ready.add(node);
-        counts.merge(node, 1, Integer::sum);
+      if (part.readyPods()
+          .filter(pods -> pods.hasFewerPortsThan(mostPorts.orElse(pods)))
+          .isEmpty()) {
+        for (String node : part.ready().resolve(nodes)) {
+          ready.add(node);
+          counts.merge(node, 1, Integer::sum);
+        }
       }
       part.notServing().resolve(nodes).forEach(node -> counts.putIfAbsent(node, 0));
     }
@@ -101,8 +114,10 @@ final class EndpointsIndex {
         serving,
         ready,
         counts,
-        parts.stream().flatMap(part -> part.readyPods().stream()).toList(),
+        readyPods,
         List.copyOf(parts.stream().flatMap(part -> part.unreadyPods().stream()).toList()),
-        notTerminating.size() == 1 ? notTerminating.stream().findAny() : Optional.empty());
+        notTerminating.size() == 1 ? notTerminating.stream().findAny() : Optional.empty(),
+        List.copyOf(parts.stream().flatMap(part -> part.terminatingPods().stream()).toList()),
+        parts.stream().anyMatch(Slice::hasPodsWithoutPorts));
   }
 }

@@ -170,7 +170,15 @@ public final class ObjectReader {
   }
 
   static Slice slice(JsonObject object) {
-    List<JsonObject> all = Json.objects(object, "endpoints");
+    List<JsonObject> listed = Json.objects(object, "endpoints");
+    // Kubernetes' own controller writes a slice without ports for the pods that have no port with a
+    // name in the Service's targetPort. kube-proxy sends no traffic to them, so they are left out.
+    // Their endpoints always name a node, unlike the placeholders in the Service of a gateway.
+    boolean withoutPorts =
+        Json.objects(object, "ports").isEmpty()
+            && SLICE_CONTROLLER.equals(labels(object).get(MANAGED_BY))
+            && !nodes(listed.stream()).isEmpty();
+    List<JsonObject> all = withoutPorts ? List.of() : listed;
     List<JsonObject> serving = all.stream().filter(ObjectReader::serves).toList();
     return new Slice(
         nonEmpty(labels(object).getOrDefault(SERVICE_NAME, ""))
@@ -181,10 +189,13 @@ public final class ObjectReader {
         nodes(all.stream().filter(endpoint -> !serves(endpoint))),
         nodes(all.stream().filter(endpoint -> !isTerminating(endpoint))),
         readyPods(object, serving.stream().filter(ObjectReader::isReady).toList()),
-        all.stream()
-            .filter(endpoint -> !isReady(endpoint))
-            .flatMap(endpoint -> address(endpoint).stream())
-            .toList());
+        addressesOf(all.stream().filter(endpoint -> !isReady(endpoint))),
+        addressesOf(all.stream().filter(ObjectReader::isTerminating)),
+        withoutPorts && listed.stream().anyMatch(ObjectReader::isReady));
+  }
+
+  private static List<IpAddress> addressesOf(Stream<JsonObject> endpoints) {
+    return endpoints.flatMap(endpoint -> address(endpoint).stream()).toList();
   }
 
   /** Returns an endpoint's first address, which is the only one that kube-proxy uses. */
@@ -194,8 +205,7 @@ public final class ObjectReader {
 
   /**
    * Returns the addresses, nodes and ports of an EndpointSlice's ready endpoints. Returns empty if
-   * there is no address, if IP families are mixed, or if a slice that Kubernetes does not manage
-   * has no ports.
+   * there is no address or no port, or if IP families are mixed.
    */
   private static Optional<ReadyPods> readyPods(JsonObject slice, List<JsonObject> ready) {
     List<ReadyPods.Pod> pods = new ArrayList<>();
@@ -210,9 +220,7 @@ public final class ObjectReader {
             port -> ports.put(Hashes.name(Json.text(port, "name")), Json.number(port, "port")));
     ports.values().removeIf(port -> port < 1 || port > 0xffff);
     boolean oneFamily = pods.stream().map(pod -> pod.address().family()).distinct().count() == 1;
-    // Accept a slice without ports only from Kubernetes' own EndpointSlice controller. It writes
-    // such a slice if the pods have no port with the name in the Service's targetPort.
-    return oneFamily && (!ports.isEmpty() || SLICE_CONTROLLER.equals(labels(slice).get(MANAGED_BY)))
+    return oneFamily && !ports.isEmpty()
         ? Optional.of(
             new ReadyPods(pods, ports, ready.stream().anyMatch(endpoint -> endpoint.has("hints"))))
         : Optional.empty();

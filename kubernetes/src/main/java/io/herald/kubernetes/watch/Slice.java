@@ -15,6 +15,9 @@ import java.util.Optional;
  * @param notServing the nodes of the endpoints that are not serving
  * @param notTerminating the nodes of the endpoints that are not terminating
  * @param unreadyPods the addresses of the endpoints that are not ready
+ * @param terminatingPods the addresses of the endpoints that are terminating
+ * @param hasPodsWithoutPorts whether the slice lists ready pods that have none of the Service's
+ *     target ports. They are left out of all other components
  */
 record Slice(
     Optional<ServiceKey> service,
@@ -24,7 +27,9 @@ record Slice(
     NodeNames notServing,
     NodeNames notTerminating,
     Optional<ReadyPods> readyPods,
-    List<IpAddress> unreadyPods) {
+    List<IpAddress> unreadyPods,
+    List<IpAddress> terminatingPods,
+    boolean hasPodsWithoutPorts) {
 
   /**
    * Uses one object for the lists of nodes that are equal. That saves memory, because there can be
@@ -34,5 +39,6 @@ record Slice(
     ready = ready.equals(serving) ? serving : ready;
     notTerminating = notTerminating.equals(ready) ? ready : notTerminating;
     unreadyPods = List.copyOf(unreadyPods);
+    terminatingPods = List.copyOf(terminatingPods);
   }
 }

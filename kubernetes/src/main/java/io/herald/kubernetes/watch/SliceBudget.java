@@ -54,7 +54,8 @@ record SliceBudget(HeapShares heap, Predicate<ServiceKey> isAnnounced)
     return BYTES_PER_SLICE
         + BYTES_PER_NODE_NAME * ((long) names + slice.ready().size())
         + BYTES_PER_NODE * (long) Math.min(nodes, MAX_NODES)
-        + BYTES_PER_UNREADY_POD * (long) slice.unreadyPods().size()
+        + BYTES_PER_UNREADY_POD
+            * ((long) slice.unreadyPods().size() + slice.terminatingPods().size())
         + slice
             .readyPods()
             .map(pods -> BYTES_PER_POD * pods.size() + BYTES_PER_PORT * pods.portCount())

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,9 @@ class EndpointsIndexTest {
         NodeNames.of(Stream.of()),
         names,
         Optional.empty(),
-        List.of());
+        List.of(),
+        List.of(),
+        false);
   }
 
   @Test
@@ -66,7 +69,9 @@ class EndpointsIndexTest {
             NodeNames.of(Stream.of("a", "b")),
             NodeNames.of(Stream.of("a", "b")),
             Optional.empty(),
-            List.of()));
+            List.of(),
+            List.of(),
+            false));
     index.onChange(TWO, null, slice(WEB, "a"));
 
     Endpoints endpoints = index.view().get(WEB);
@@ -86,7 +91,9 @@ class EndpointsIndexTest {
             NodeNames.of(Stream.of()),
             NodeNames.of(Stream.of()),
             Optional.empty(),
-            List.of());
+            List.of(),
+            List.of(),
+            false);
     index.onChange(ONE, null, terminating);
     index.onChange(TWO, null, slice(WEB, "a"));
     assertThat(index.view().get(WEB))
@@ -98,7 +105,9 @@ class EndpointsIndexTest {
                 Map.of(),
                 List.of(),
                 List.of(),
-                Optional.of("a")));
+                Optional.of("a"),
+                List.of(),
+                false));
   }
 
   /** The first pod is ready on node a. */
@@ -128,6 +137,53 @@ class EndpointsIndexTest {
     Endpoints endpoints = index.view().get(WEB);
     assertThat(endpoints.podNode()).isEqualTo(Optional.ofNullable(podNode));
     assertThat(endpoints.podStates()).containsEntry(IpAddress.parse("10.0.0.2"), state).hasSize(2);
+    assertThat(endpoints.terminatingPods()).hasSize(conditions.contains("terminating") ? 1 : 0);
+  }
+
+  /** The application has the ports "http" and "metrics" on node a, and a job runs on node b. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the job has no port,                    true,  '',           a,   a,   a",
+    "the same while the application starts,  false, '',           '',  '',  a",
+    "the job has one of the ports,           true,  metrics,      a b, a,",
+    "that port is served nowhere else,       false, metrics,      b,   b,",
+    "the job has another port,               true,  admin,        a b, a b,",
+    "the job has both ports,                 true,  http metrics, a b, a b,",
+  })
+  void view_prefersThePodsThatServeThePorts(
+      String what,
+      boolean applicationReady,
+      String jobPorts,
+      String serving,
+      String ready,
+      String podNode) {
+    index.onChange(ONE, null, controllersSlice("a", "10.0.0.1", applicationReady, "http metrics"));
+    index.onChange(TWO, null, controllersSlice("b", "10.0.0.2", true, jobPorts));
+
+    Endpoints endpoints = index.view().get(WEB);
+
+    assertThat(String.join(" ", endpoints.servingNodes())).isEqualTo(serving);
+    assertThat(String.join(" ", endpoints.readyNodes())).isEqualTo(ready);
+    assertThat(endpoints.podNode()).isEqualTo(Optional.ofNullable(podNode));
+    assertThat(endpoints.podStates()).hasSize(jobPorts.isEmpty() ? 1 : 2);
+    assertThat(endpoints.selectsPodsWithoutPorts()).isEqualTo(jobPorts.isEmpty());
+  }
+
+  private static Slice controllersSlice(String node, String pod, boolean ready, String ports) {
+    String listed =
+        Stream.of(ports.split(" "))
+            .filter(name -> !name.isEmpty())
+            .map("{\"name\": \"%s\", \"port\": 80}"::formatted)
+            .collect(Collectors.joining(","));
+    var slice =
+        """
+        {"metadata": {"namespace": "n", "labels": {"kubernetes.io/service-name": "web",
+           "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io"}},
+         "ports": [%s],
+         "endpoints": [{"addresses": ["%s"], "nodeName": "%s", "conditions": {"ready": %s}}]}
+        """
+            .formatted(listed, pod, node, ready);
+    return ObjectReader.slice(JsonParser.parseString(slice).getAsJsonObject());
   }
 
   @Test
@@ -169,7 +225,16 @@ class EndpointsIndexTest {
   private static Slice withoutNode(boolean serving) {
     NodeNames none = NodeNames.of(Stream.of());
     return new Slice(
-        Optional.of(WEB), serving, none, none, none, none, Optional.empty(), List.of());
+        Optional.of(WEB),
+        serving,
+        none,
+        none,
+        none,
+        none,
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        false);
   }
 
   /** This applies to Cilium gateways and to most manually created slices. */

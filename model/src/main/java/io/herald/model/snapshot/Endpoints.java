@@ -12,17 +12,22 @@ import java.util.TreeSet;
 /**
  * The nodes on which a Service has endpoints, from all of its EndpointSlices. An endpoint is ready
  * if its {@code ready} condition is absent or true. It is serving if it is ready, or if its pod is
- * terminating and its {@code serving} condition is true.
+ * terminating and its {@code serving} condition is true. A pod that has the Service's labels but
+ * none of its target ports, such as that of a job, is no endpoint.
  *
  * @param servingNodes the nodes with a serving endpoint. If there are serving endpoints but none
  *     names its node, these are all nodes
- * @param readyNodes those of the serving nodes that have a ready endpoint
+ * @param readyNodes those of the serving nodes that have a ready endpoint. An endpoint does not
+ *     count here if another ready one has all its ports and more
  * @param podCounts the number of ready endpoints on each node that has several, and 0 for each node
  *     whose endpoints are all not serving. Other nodes are left out to save memory
  * @param readyPods the addresses of the ready endpoints, for each EndpointSlice
  * @param unreadyPods the addresses of the other endpoints, whose state is {@link PodState#PRESENT}
  * @param podNode the node that has all endpoints, whether they are ready or not, apart from those
  *     that are terminating. It is empty if there is no such node
+ * @param terminatingPods the addresses of the endpoints that are terminating
+ * @param selectsPodsWithoutPorts whether the Service selects a ready pod that has none of its
+ *     target ports
  */
 public record Endpoints(
     boolean anyServing,
@@ -31,7 +36,9 @@ public record Endpoints(
     Map<String, Integer> podCounts,
     List<ReadyPods> readyPods,
     List<IpAddress> unreadyPods,
-    Optional<String> podNode) {
+    Optional<String> podNode,
+    List<IpAddress> terminatingPods,
+    boolean selectsPodsWithoutPorts) {
   public static final Endpoints NONE = new Endpoints(false, new TreeSet<>());
 
   public Endpoints {
@@ -50,7 +57,16 @@ public record Endpoints(
       SortedSet<String> servingNodes,
       SortedSet<String> readyNodes,
       Map<String, Integer> podCounts) {
-    this(anyServing, servingNodes, readyNodes, podCounts, List.of(), List.of(), Optional.empty());
+    this(
+        anyServing,
+        servingNodes,
+        readyNodes,
+        podCounts,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        false);
   }
 
   /** Creates an instance in which each of the given nodes has exactly one endpoint. */

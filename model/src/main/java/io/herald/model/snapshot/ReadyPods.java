@@ -68,6 +68,11 @@ public final class ReadyPods {
     return ports.size();
   }
 
+  /** Returns whether {@code other} has all ports of these pods, and at least one more. */
+  public boolean hasFewerPortsThan(ReadyPods other) {
+    return ports.size() < other.ports.size() && other.ports.keySet().containsAll(ports.keySet());
+  }
+
   /** Returns the port on which the pods listen for the Service port whose name has this hash. */
   public Optional<Integer> port(long name) {
     return Optional.ofNullable(ports.get(name));

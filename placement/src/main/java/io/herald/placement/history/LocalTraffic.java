@@ -198,6 +198,8 @@ public final class LocalTraffic {
         counts,
         all.readyPods(),
         all.unreadyPods(),
-        all.podNode());
+        all.podNode(),
+        all.terminatingPods(),
+        all.selectsPodsWithoutPorts());
   }
 }

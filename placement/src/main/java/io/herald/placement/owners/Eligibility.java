@@ -299,7 +299,7 @@ final class Eligibility {
       return Optional.of(new Unannounced(Cause.IP_NOT_ALLOWED, "no pool holds the address"));
     }
     if (!endpoints.anyServing()) {
-      return Optional.of(Unannounced.withoutEndpoints(service));
+      return Optional.of(Unannounced.withoutEndpoints(service, endpoints));
     }
     if (matching.isEmpty()) {
       String message =

@@ -188,7 +188,7 @@ final class RankedNodes {
       return "which is excluded by herald drain or by its label";
     }
     if (eligible.terminatingServices() > 0) {
-      return "whose pods are terminating";
+      return "whose pods are terminating, or lack some of the ports";
     }
     if (lackingPods(node).isEmpty()) {
       return "which the L2Advertisements prefer less";

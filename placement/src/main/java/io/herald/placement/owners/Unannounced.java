@@ -1,6 +1,7 @@
 package io.herald.placement.owners;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +47,14 @@ public record Unannounced(Cause cause, String message, String fix) {
             + " more";
   }
 
-  public static Unannounced withoutEndpoints(Service service) {
-    return new Unannounced(Cause.NO_ENDPOINTS, "no endpoint of " + service.key() + " serves");
+  public static Unannounced withoutEndpoints(Service service, Endpoints endpoints) {
+    String message = "no endpoint of " + service.key() + " serves";
+    return endpoints.selectsPodsWithoutPorts()
+        ? new Unannounced(
+            Cause.NO_ENDPOINTS,
+            message + ", because its ready pods have no port with a name in targetPort",
+            "check that a pod with that port is ready, or correct targetPort in spec.ports")
+        : new Unannounced(Cause.NO_ENDPOINTS, message);
   }
 
   /**

@@ -123,7 +123,7 @@ public final class RoutingDecision {
     }
     Endpoints endpoints = snapshot.endpointsOf(service.key());
     if (!endpoints.anyServing()) {
-      refuse(service, Unannounced.withoutEndpoints(service));
+      refuse(service, Unannounced.withoutEndpoints(service, snapshot.endpointsOf(service.key())));
       return;
     }
     Optional<Endpoints> local =

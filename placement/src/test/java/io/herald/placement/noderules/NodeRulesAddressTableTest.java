@@ -82,7 +82,9 @@ class NodeRulesAddressTableTest {
             Map.of(),
             List.of(new ReadyPods(ready, Map.of(1L, 8080), false)),
             List.of(),
-            Optional.empty()));
+            Optional.empty(),
+            List.of(),
+            false));
     planned.add(
         new Assignment(
             address,
@@ -139,7 +141,9 @@ class NodeRulesAddressTableTest {
                 Map.of(),
                 ready > 0 ? all.readyPods() : List.of(),
                 pods,
-                Optional.empty()));
+                Optional.empty(),
+                List.of(),
+                false));
 
     var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
     var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));

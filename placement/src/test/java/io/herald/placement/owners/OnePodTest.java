@@ -42,6 +42,7 @@ class OnePodTest {
     TreeSet<String> notTerminating = new TreeSet<>();
     Map<String, Integer> counts = new HashMap<>();
     List<ReadyPods.Pod> readyPods = new ArrayList<>();
+    List<IpAddress> terminating = new ArrayList<>();
     List<IpAddress> unready = new ArrayList<>();
     for (String pod : pods.isEmpty() ? new String[0] : pods.split("\\+", -1)) {
       String node = pod.substring(0, 1);
@@ -57,7 +58,9 @@ class OnePodTest {
       } else {
         serving.add(node);
       }
-      if (!pod.endsWith("!")) {
+      if (pod.endsWith("!")) {
+        terminating.add(address);
+      } else {
         notTerminating.add(node);
       }
     }
@@ -70,7 +73,9 @@ class OnePodTest {
             counts,
             readyPods.isEmpty() ? List.of() : List.of(new ReadyPods(readyPods, Map.of(), false)),
             unready,
-            notTerminating.stream().findFirst().filter(node -> notTerminating.size() == 1)));
+            notTerminating.stream().findFirst().filter(node -> notTerminating.size() == 1),
+            terminating,
+            false));
   }
 
   private static ServiceKey key(String service) {
