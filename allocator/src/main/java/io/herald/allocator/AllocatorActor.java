@@ -538,7 +538,8 @@ final class AllocatorActor {
    * addresses that nodes use.
    */
   private ClusterSnapshot observeCluster(AllocatorState state) {
-    ClusterSnapshot observed = inputs.addObservations(inputs.snapshot().orElseThrow());
+    ClusterSnapshot observed =
+        inputs.addObservations(inputs.snapshot().orElseThrow(), planner.orElseThrow().plan());
     reporter.reportKubeProxies(observed);
     Collection<SpeakerReport> speakers = inputs.speakers().values();
     PoolFacts facts =

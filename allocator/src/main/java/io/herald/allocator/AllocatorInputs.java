@@ -10,6 +10,7 @@ import io.herald.allocator.routing.RoutingActor;
 import io.herald.dynamicpools.tracking.PoolReport;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.placement.history.LocalTraffic;
@@ -127,9 +128,9 @@ final class AllocatorInputs {
    * interfaces and failed health checks, and new pods are left out until their node's kube-proxy
    * sends traffic to them.
    */
-  ClusterSnapshot addObservations(ClusterSnapshot read) {
+  ClusterSnapshot addObservations(ClusterSnapshot read, Plan plan) {
     return observedNodes.addTo(
-        localTraffic.withoutUnverified(read),
+        localTraffic.withoutUnverified(read, plan),
         live.links(),
         view.failures(),
         speakers.values(),

@@ -7,7 +7,6 @@ import io.herald.allocator.explain.ServiceAnswer.Reason;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.ProblemCode;
-import io.herald.model.report.MoveEffects;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Node;
@@ -17,7 +16,7 @@ import io.herald.placement.owners.Placement;
 import io.herald.placement.owners.Refusal;
 import io.herald.placement.owners.Unannounced;
 import io.herald.placement.owners.Unannounced.Cause;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -256,8 +255,16 @@ public final class ServiceExplainer {
     if (podNodes.containsValue(node)) {
       return "it is preferred, because all pods are there";
     }
-    return podNodes.keySet().stream()
-        .filter(pass.placement().nodesWithLocalPods()::containsKey)
+    return explanationsOfOwned(
+        node,
+        podNodes.keySet().stream()
+            .filter(pass.placement().nodesWithLocalPods()::containsKey)
+            .toList());
+  }
+
+  /** Returns placement's explanations for those of the addresses that the node owns. */
+  private String explanationsOfOwned(String node, Collection<IpAddress> addresses) {
+    return addresses.stream()
         .filter(
             address ->
                 pass.placement()
@@ -281,25 +288,10 @@ public final class ServiceExplainer {
         && !ready.contains(node.name())) {
       return Optional.of("trafficDistribution is PreferSameNode, and no pod is ready there");
     } else if (node.cordon().isPresent()) {
-      return Optional.of(
-          MoveEffects.of(servicesAtItsAddresses(), MoveEffects.Route.ideal(service.isSpread()))
-              .stream()
-              .findFirst()
-              .map(
-                  effect ->
-                      "it is cordoned, but keeps an address that it has, because in a move "
-                          + effect.text())
-              .orElse("it is cordoned"));
+      String kept = explanationsOfOwned(node.name(), refusals.keySet());
+      return Optional.of(kept.isEmpty() ? "it is cordoned" : "it is cordoned; " + kept);
     }
     return Optional.empty();
-  }
-
-  private List<Service> servicesAtItsAddresses() {
-    return Stream.concat(
-            Stream.of(service),
-            pass.snapshot().services().values().stream()
-                .filter(other -> !Collections.disjoint(other.ingress(), service.ingress())))
-        .toList();
   }
 
   private static String name(Unassigned.Cause cause) {

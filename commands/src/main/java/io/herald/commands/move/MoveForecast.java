@@ -10,15 +10,17 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
-import io.herald.model.report.MoveEffects;
-import io.herald.model.report.MoveEffects.Effect;
-import io.herald.model.report.MoveEffects.Kind;
 import io.herald.model.report.RingReport;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.MoveEffects;
+import io.herald.placement.owners.MoveEffects.Effect;
+import io.herald.placement.owners.MoveEffects.Kind;
+import io.herald.placement.owners.MoveEffects.Side;
 import io.herald.speaker.status.ReportedChecks;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -96,35 +98,25 @@ final class MoveForecast {
   }
 
   private List<Effect> effects(Assignment planned, String from, String to) {
-    Optional<String> obstacle =
-        canForward(planned, from, to)
-            ? Optional.empty()
-            : problem(to)
-                .or(() -> problem(from))
-                .or(
-                    () ->
-                        Optional.of(
-                            "%s has not verified that it can forward packets to %s (docs/failover.md)"
-                                .formatted(to, from)));
     return MoveEffects.of(
         planned.services().stream().flatMap(key -> Stream.ofNullable(services.get(key))).toList(),
-        new MoveEffects.Route(
-            checks.dataPlane(from),
-            checks.dataPlane(to),
-            obstacle,
+        MoveEffects.Route.between(
+            side(from),
+            side(to),
+            planned.address().family(),
+            planned.candidate(to).map(Candidate::links).orElse(LinkSelection.ALL),
             isSpread(planned, from) && isSpread(planned, to)));
   }
 
-  private boolean canForward(Assignment planned, String from, String to) {
-    LinkSelection links = planned.candidate(to).map(Candidate::links).orElse(LinkSelection.ALL);
-    IpFamily family = planned.address().family();
-    List<RingReport> rings =
-        speakers.on(to).stream()
-            .flatMap(view -> view.document().rings().segments().stream())
-            .filter(ring -> ring.family().equals(family.toString()))
-            .map(ring -> new RingReport(ring.link(), family, ring.nodes()))
-            .toList();
-    return RingReport.allReach(rings, links, family, from);
+  private Side side(String node) {
+    List<RingReport> rings = new ArrayList<>();
+    for (IpFamily family : IpFamily.values()) {
+      speakers.on(node).stream()
+          .flatMap(view -> view.document().rings().segments().stream())
+          .filter(ring -> ring.family().equals(family.toString()))
+          .forEach(ring -> rings.add(new RingReport(ring.link(), family, ring.nodes())));
+    }
+    return new Side(node, checks.dataPlane(node), rings, problem(node));
   }
 
   private boolean isSpread(Assignment planned, String node) {
@@ -144,7 +136,6 @@ final class MoveForecast {
             rings ->
                 rings.enabled()
                     ? "the node rules do not work on %s: %s".formatted(node, rings.problem())
-                    : "the node rules are off on %s, or its speaker is of an earlier release"
-                        .formatted(node));
+                    : Side.rulesOff(node));
   }
 }

@@ -128,7 +128,11 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
             List.of(),
             service.probePort(),
             service.clientAffinity(),
-            new Exposure(Map.of(), service.exposure().restricted(), List.of()),
+            new Exposure(
+                Map.of(),
+                service.exposure().restricted(),
+                List.of(),
+                service.exposure().selector()),
             Map.of(),
             Omissions.OVER_BUDGET));
   }

@@ -26,6 +26,7 @@ import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -160,7 +161,8 @@ final class ServiceReader {
     return new Exposure(
         ports,
         !ranges.isEmpty(),
-        ranges.stream().limit(Exposure.MAX_RANGES).flatMap(ServiceReader::network).toList());
+        ranges.stream().limit(Exposure.MAX_RANGES).flatMap(ServiceReader::network).toList(),
+        Hashes.name(new TreeMap<>(Json.map(spec, "selector")).toString()));
   }
 
   private static List<String> sourceRanges(JsonObject metadata, JsonObject spec) {

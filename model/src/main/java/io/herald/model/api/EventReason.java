@@ -27,6 +27,7 @@ public enum EventReason {
   IP_ALLOCATED("IPAllocated"),
   KUBE_PROXY_DOWN("KubeProxyDown"),
   LOAD_BALANCER_FAILED("LoadBalancerFailed"),
+  MOVE_DISTURBS_CLIENTS("MoveDisturbsClients"),
   NAMESPACE_OVER_BUDGET("NamespaceOverBudget"),
   NO_CLUSTER_IPS_IP_FAMILY("noclusterIPsIPFamily"),
   NODE_ADDRESS_IN_USE("NodeAddressInUse"),

@@ -147,6 +147,11 @@ public record Assignment(
     return candidates.isEmpty() ? Optional.empty() : Optional.of(candidates.get(0));
   }
 
+  /** Returns the name of the owner, or that of the latest former owner if there is none. */
+  public Optional<String> lastOwner() {
+    return owner().map(Candidate::node).or(() -> formerOwners.stream().findFirst());
+  }
+
   public boolean isOwnedBy(String node) {
     return !candidates.isEmpty() && candidates.get(0).node().equals(node);
   }

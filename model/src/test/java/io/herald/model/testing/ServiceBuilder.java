@@ -33,7 +33,8 @@ public final class ServiceBuilder {
   private Optional<String> loadBalancerIp = Optional.empty();
   private boolean local;
   private int probePort;
-  private Exposure exposure = Exposure.NONE;
+  private Exposure exposure =
+      new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of());
   private boolean sameNode;
   private IpFamilyPolicy policy = IpFamilyPolicy.SINGLE_STACK;
   private List<IpFamily> families = List.of();

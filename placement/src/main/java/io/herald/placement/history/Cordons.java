@@ -1,5 +1,6 @@
 package io.herald.placement.history;
 
+import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -59,7 +60,10 @@ public final class Cordons {
         before.map(Cordon::addresses).orElse(plan.assignments().keySet()).stream()
             .filter(
                 address ->
-                    plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent())
+                    plan.assignment(address)
+                        .flatMap(Assignment::lastOwner)
+                        .filter(node::equals)
+                        .isPresent())
             .collect(Collectors.toSet()),
         overlapping);
   }

@@ -1,6 +1,8 @@
 package io.herald.placement.history;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
@@ -168,18 +170,31 @@ public final class LocalTraffic {
    * Such a node has just got its first ready pod of the Service, but its kube-proxy does not yet
    * report a local pod when the allocator asks at the Service's {@code healthCheckNodePort}. A
    * Service keeps all its endpoints if none would remain.
+   *
+   * <p>A node that already owns an address of the Service is never left out. The address would
+   * otherwise move, and break its connections, whenever another node's kube-proxy answers a moment
+   * earlier.
    */
-  public ClusterSnapshot withoutUnverified(ClusterSnapshot snapshot) {
+  public ClusterSnapshot withoutUnverified(ClusterSnapshot snapshot, Plan plan) {
     if (pendingChecks.isEmpty()) {
       return snapshot;
     }
     Map<ServiceKey, Endpoints> endpoints = new HashMap<>(snapshot.endpoints());
     for (ProxyCheck check : pendingChecks.keySet()) {
-      endpoints.computeIfPresent(check.service(), (service, all) -> without(check, all));
+      if (!concernsOwner(check, snapshot, plan)) {
+        endpoints.computeIfPresent(check.service(), (service, all) -> without(check, all));
+      }
     }
     endpoints.replaceAll(
         (service, left) -> left.servingNodes().isEmpty() ? snapshot.endpointsOf(service) : left);
     return snapshot.withEndpoints(endpoints);
+  }
+
+  private static boolean concernsOwner(ProxyCheck check, ClusterSnapshot snapshot, Plan plan) {
+    return Stream.ofNullable(snapshot.services().get(check.service()))
+        .flatMap(service -> service.ingress().stream())
+        .flatMap(address -> plan.assignment(address).flatMap(Assignment::lastOwner).stream())
+        .anyMatch(check.node()::equals);
   }
 
   private Endpoints without(ProxyCheck check, Endpoints all) {

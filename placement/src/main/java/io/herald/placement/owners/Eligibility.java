@@ -31,6 +31,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which nodes may announce an address with ARP or NDP, and explains the result if none may.
@@ -158,30 +159,43 @@ final class Eligibility {
   }
 
   /**
-   * Returns the node that goes on answering for an address whose pods are present but not ready, or
-   * no node. Readiness concerns only new connections, and open ones would stall once their clients'
-   * ARP entries expire. Only the node that already announces the address qualifies, so a Service
-   * that was never ready is not announced.
+   * Returns the nodes that may announce an address whose Services have no serving pod. A Service
+   * that was never announced has none. Otherwise there are at most two:
+   *
+   * <ul>
+   *   <li>The last owner goes on answering while pods that it leads to may have connections.
+   *       Readiness concerns only new connections, and open ones would stall once their clients'
+   *       ARP entries expire.
+   *   <li>Another node may announce the address if all pods are starting there. The address can
+   *       then move before the first client arrives.
+   * </ul>
    */
   private RankedNodes whileUnready(IpAddress address, List<AddressUser> users) {
     Assignment before = input.previous().assignment(address).orElse(null);
-    if (before == null || before.owner().isEmpty()) {
+    if (before == null || before.lastOwner().isEmpty()) {
       return RankedNodes.NONE;
     }
     Claim takeover = takeovers.get(address);
     String node =
         takeover != null && takeover.epoch() > before.epoch()
             ? takeover.node()
-            : before.owner().get().node();
+            : before.lastOwner().get();
     List<Requirements> requirements =
         users.stream()
             .filter(user -> before.services().contains(user.service().key()))
-            .filter(user -> hasUnreadyPodsBehind(node, user.service()))
+            .filter(
+                user ->
+                    input.pods().deselected().contains(user.service().key())
+                        || (before.owner().isPresent()
+                            && hasUnreadyPodsBehind(node, user.service())))
             .map(user -> user.requirements().withoutEndpoints())
             .toList();
     return new RankedNodes(
-        liveNodes.eligibleNodes(address, requirements).all().stream()
-            .filter(eligible -> eligible.node().equals(node))
+        Stream.concat(
+                liveNodes.eligibleNodes(address, requirements).find(node).stream(),
+                nodeOfStartingPods(address, users)
+                    .filter(other -> !other.node().equals(node))
+                    .stream())
             .toList());
   }
 
@@ -190,6 +204,30 @@ final class Eligibility {
     return endpoints.isUnready()
         && !input.pods().unreadyTooLong().contains(service.key())
         && (!service.localTrafficOnly() || endpoints.anyOn(node));
+  }
+
+  /**
+   * Returns the node on which all pods of the Services are starting, if it would rank highest once
+   * they are ready and the operator has not named a node.
+   */
+  private Optional<EligibleNode> nodeOfStartingPods(IpAddress address, List<AddressUser> users) {
+    if (!users.stream()
+        .map(AddressUser::service)
+        .allMatch(
+            service ->
+                input.pods().starting().contains(service.key())
+                    && !input.pods().unreadyTooLong().contains(service.key())
+                    && Annotations.preferredNode(service).isEmpty())) {
+      return Optional.empty();
+    }
+    Optional<String> podNode = podNode(address, users);
+    RankedNodes ranked =
+        liveNodes.eligibleNodes(
+            address,
+            users.stream()
+                .map(user -> user.requirements().withoutEndpoints().withPodNode(podNode))
+                .toList());
+    return ranked.podNode().flatMap(ranked::best);
   }
 
   /**

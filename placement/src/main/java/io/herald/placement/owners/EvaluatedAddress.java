@@ -2,8 +2,10 @@ package io.herald.placement.owners;
 
 import io.herald.model.api.Event;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The result of checking which nodes may announce one address.
@@ -30,6 +32,11 @@ record EvaluatedAddress(
     return !users.isEmpty() && users.stream().allMatch(user -> user.service().isSpread());
   }
 
+  /** Returns whether all Services at the address are among the given ones. */
+  boolean isUsedOnlyBy(Set<ServiceKey> services) {
+    return users.stream().allMatch(user -> services.contains(user.service().key()));
+  }
+
   /**
    * Returns the named node if it has the label {@code herald.io/retiring} and may keep this address
    * for now, and otherwise empty. Such a node keeps serving the address's existing clients, while
@@ -41,8 +48,8 @@ record EvaluatedAddress(
   }
 
   /**
-   * Returns whether the address keeps its owner only so that open connections continue, because the
-   * pods of its Services are present but not ready.
+   * Returns whether the address has an owner although none of its Services has a serving pod. The
+   * owner keeps open connections going, or awaits the first clients of pods that are starting.
    */
   boolean isUnready() {
     return !eligibleNodes.isEmpty() && users.stream().noneMatch(AddressUser::isAnnounced);

@@ -1,16 +1,17 @@
 package io.herald.placement.owners;
 
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
-import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
-import io.herald.model.report.SpeakerReport;
-import io.herald.model.snapshot.Annotations;
-import io.herald.model.snapshot.NodeFailure;
-import io.herald.model.snapshot.ServiceAnnotation;
+import io.herald.model.snapshot.Node;
+import io.herald.placement.owners.MoveEffects.Effect;
+import io.herald.placement.owners.MoveGate.Proposal;
+import io.herald.placement.owners.MoveGate.Verdict;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,75 +19,75 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Chooses the owner and the epoch of every address. This is the second step of {@link Placement}.
  * The owner is the node that announces the address. The epoch is a number that rises when the owner
  * changes, so that the newer owner wins if two nodes announce the address.
  *
- * <p>The first of the following rules that yields a node decides. A rule yields only a node of the
- * highest rank ({@link RankedNodes}), unless it says otherwise.
+ * <p>An address starts from the node through which its clients are connected. That is the first of
+ * these:
  *
  * <ol>
- *   <li>A node that has taken the address over becomes the owner. Such a node reports that it
- *       announces the address with a higher epoch than the previous plan has. The node may rank
- *       lower if {@link PodLocality} delays the move to a node with the Service's pods.
- *   <li>The node named in the Service's annotation {@code herald.io/preferred-node} becomes the
- *       owner, even if only {@code preferredNodeSelectors} or the location of the pods would favor
- *       another node. The annotation also moves an address that has an owner, because some node
- *       answers for the address throughout a planned move.
- *   <li>If the Service does not answer probes through the current owner, a node through which it
- *       does answer becomes the owner. The speakers' forwarding check sends these probes.
- *   <li>The current owner keeps the address despite a lower rank in two cases: it has the label
- *       {@code herald.io/retiring} and still serves its existing clients, or {@link PodLocality}
- *       delays the move to a node with the Service's pods.
- *   <li>The current owner keeps the address if it has the highest rank. Otherwise the earliest of
- *       its standbys that has the highest rank becomes the owner.
- *   <li>The node that owns the fewest addresses becomes the owner.
+ *   <li>A node that has taken the address over, and reports a higher epoch than the previous plan
+ *       has.
+ *   <li>The owner in the previous plan.
+ *   <li>The last owner, if the address is not announced at present. Clients may still have that
+ *       node's MAC address in their ARP caches, and connect through it as soon as a pod is ready.
  * </ol>
  *
- * <p>Two later steps can replace the chosen node. {@link CordonHandOver} moves addresses away from
- * cordoned and retiring nodes, and {@link StartupBalance} evens out the addresses once after a cold
- * start. An instance is used for one plan. Not thread-safe.
+ * <p>{@link MoveProposals} then proposes moves, and {@link MoveGate} decides. If several targets
+ * pass, the one that owns the fewest addresses becomes the owner. An instance is used for one plan.
+ * Not thread-safe.
  */
 final class Ownership {
 
-  private record Choice(EligibleNode owner, String reason) {}
+  /**
+   * The most addresses that one plan moves for balance, so that the hand-overs cause little load.
+   */
+  private static final int MAX_BALANCE_MOVES = 64;
+
+  /**
+   * The gate's verdict about an address.
+   *
+   * @param from the node through which the clients are connected; empty for a new address
+   * @param claimed whether that node has taken the address over without waiting for the plan
+   */
+  private record Decided(
+      EvaluatedAddress address, Optional<String> from, boolean claimed, Verdict verdict) {
+
+    boolean dependsOnLoad() {
+      return verdict.accepted().filter(move -> move.targets().size() > 1).isPresent();
+    }
+  }
+
+  private record Choice(Decided decided, EligibleNode owner) {}
 
   private final Plan previous;
   private final Set<IpAddress> inUse;
-  private final Set<String> speakers;
-  private final Set<String> unreachable;
+  private final Map<String, Node> nodes;
+  private final String allocatorNode;
   private final Map<IpAddress, List<Claim>> claims = new HashMap<>();
-  private final Map<IpAddress, String> unserved;
-  private final NodeHealth health;
-  private final PodLocality podLocality;
-  private final AddressCounts owned = new AddressCounts();
   private final SiblingAddresses siblings;
-  private final CordonHandOver handOver;
-  private final StartupBalance balance;
-  private final List<PlacedAddress> handedOver = new ArrayList<>();
+  private final MoveGate gate;
+  private final MoveExplanations explanations;
+  private final MoveProposals proposals;
 
-  Ownership(PlacementInput input) {
+  private final AddressCounts owned = new AddressCounts();
+  private final Map<IpAddress, Choice> choices = new HashMap<>();
+  private final List<Event> events = new ArrayList<>();
+
+  Ownership(PlacementInput input, String allocatorNode) {
+    this.allocatorNode = allocatorNode;
     previous = input.previous();
     inUse = input.inUse();
-    unserved = input.unserved();
-    health = new NodeHealth(input.snapshot().nodes());
-    speakers = input.speakers().stream().map(SpeakerReport::node).collect(Collectors.toSet());
-    unreachable =
-        input.speakers().stream()
-            .filter(SpeakerReport::unreachable)
-            .map(SpeakerReport::node)
-            .collect(Collectors.toSet());
-    HarmlessMoves moves = new HarmlessMoves(input.speakers());
-    podLocality = new PodLocality(input.pods(), unreachable, moves);
-    handOver = new CordonHandOver(input.snapshot().nodes(), moves);
-    balance = new StartupBalance(input.placedEarly(), moves);
+    nodes = input.snapshot().nodes();
     siblings = new SiblingAddresses(input.addressesByService());
+    gate = new MoveGate(input);
+    explanations = new MoveExplanations(input, gate);
+    proposals = new MoveProposals(input, gate, explanations, siblings);
     for (Claim claim : input.claims()) {
-      this.claims.computeIfAbsent(claim.address(), unused -> new ArrayList<>()).add(claim);
+      claims.computeIfAbsent(claim.address(), unused -> new ArrayList<>()).add(claim);
     }
   }
 
@@ -96,76 +97,168 @@ final class Ownership {
    * addresses go to the nodes that own the fewest.
    */
   List<PlacedAddress> place(List<EvaluatedAddress> addresses) {
-    Map<IpAddress, Choice> choices = new HashMap<>();
-    Map<IpAddress, CordonMove> cordonMoves = new HashMap<>();
-    for (EvaluatedAddress evaluated : addresses) {
-      Optional<Choice> incumbent = chooseRegardlessOfLoad(evaluated);
-      List<EligibleNode> targets =
-          incumbent
-              .map(choice -> cordonTargets(evaluated, choice.owner().node()))
-              .orElse(List.of());
-      if (targets.isEmpty()) {
-        incumbent.ifPresent(choice -> choose(choices, evaluated, choice));
-      } else {
-        cordonMoves.put(
-            evaluated.address(), new CordonMove(incumbent.orElseThrow().owner().node(), targets));
-      }
-    }
-    for (EvaluatedAddress evaluated : addresses) {
-      CordonMove move = cordonMoves.get(evaluated.address());
-      if (move != null) {
-        Choice choice = afterCordon(evaluated, move);
-        choose(choices, evaluated, choice);
-        if (evaluated.retiring(move.from()).isEmpty()) {
-          handedOver.add(placed(evaluated, Optional.of(choice)));
-        }
-      } else if (!choices.containsKey(evaluated.address())
-          && !evaluated.eligibleNodes().isEmpty()) {
-        choose(choices, evaluated, leastLoaded(evaluated));
-      }
-    }
-    rebalance(addresses, choices);
-    return addresses.stream()
-        .map(evaluated -> placed(evaluated, Optional.ofNullable(choices.get(evaluated.address()))))
-        .toList();
+    List<Decided> all =
+        addresses.stream()
+            .filter(address -> !address.eligibleNodes().isEmpty())
+            .map(this::decide)
+            .toList();
+    all.stream().filter(decided -> !decided.dependsOnLoad()).forEach(this::choose);
+    all.stream().filter(Decided::dependsOnLoad).forEach(this::choose);
+    rebalance(all);
+    return addresses.stream().map(this::placed).toList();
   }
 
-  /**
-   * Moves addresses away from nodes that got too many because their speakers started first. {@link
-   * StartupBalance} decides which addresses may move, and to which nodes.
-   */
-  private void rebalance(List<EvaluatedAddress> addresses, Map<IpAddress, Choice> choices) {
+  private Decided decide(EvaluatedAddress address) {
+    Optional<Assignment> before = previous.assignment(address.address());
+    for (Claim claim : claimsAbove(address.address(), before)) {
+      // A takeover stands even against the operator's request. The allocator may not know yet that
+      // the requested node is dead.
+      if (address.eligibleNodes().bestExceptForPods(claim.node()).isPresent()) {
+        Optional<String> from = Optional.of(claim.node());
+        return new Decided(
+            address,
+            from,
+            true,
+            gate.decide(address, from, proposals.optional(address, claim.node())));
+      }
+    }
+    Optional<String> from =
+        before.flatMap(
+            planned ->
+                planned
+                    .lastOwner()
+                    .filter(node -> planned.isOwnedBy(node) || canReturnTo(address, node)));
+    return new Decided(
+        address, from, false, gate.decide(address, from, proposals.of(address, from)));
+  }
+
+  private boolean canReturnTo(EvaluatedAddress address, String node) {
+    return gate.isReachable(node) && address.eligibleNodes().bestExceptForPods(node).isPresent();
+  }
+
+  /** Evens out the addresses that were placed during a cold start. */
+  private void rebalance(List<Decided> all) {
     int moves = 0;
-    for (EvaluatedAddress evaluated : addresses) {
-      Choice current = choices.get(evaluated.address());
-      if (current == null || moves == StartupBalance.MAX_MOVES) {
-        continue;
-      }
-      String owner = current.owner().node();
-      List<EligibleNode> targets =
-          balance.targets(evaluated, owner, owned).stream()
-              .filter(target -> siblings.countOwnedBy(target.node(), evaluated.address()) == 0)
-              .toList();
-      Optional<Assignment> before = previous.assignment(evaluated.address());
-      if (!targets.isEmpty() && isOwner(owner, before) && preferred(evaluated, before).isEmpty()) {
-        EligibleNode next = leastLoaded(targets, evaluated.address());
-        String reason =
-            "%s took over from %s, which got too many addresses because it started earlier";
-        owned.add(owner, -1);
-        choose(choices, evaluated, new Choice(next, reason.formatted(next.node(), owner)));
-        moves++;
+    for (Decided decided : all) {
+      if (moves < MAX_BALANCE_MOVES && decided.verdict().accepted().isEmpty()) {
+        EvaluatedAddress address = decided.address();
+        String owner = decided.from().orElseThrow();
+        Verdict verdict =
+            gate.decide(address, decided.from(), proposals.balance(address, owner, owned));
+        if (verdict.accepted().isPresent()) {
+          owned.add(owner, -1);
+          choose(new Decided(address, decided.from(), false, verdict));
+          moves++;
+        }
       }
     }
   }
 
+  private void choose(Decided decided) {
+    IpAddress address = decided.address().address();
+    EligibleNode owner =
+        decided
+            .verdict()
+            .accepted()
+            .map(move -> leastLoaded(move.targets(), address))
+            .or(() -> decided.from().flatMap(decided.address().eligibleNodes()::find))
+            .orElseThrow();
+    choices.put(address, new Choice(decided, owner));
+    owned.add(owner.node(), 1);
+    siblings.recordOwner(address, owner.node());
+  }
+
   /**
-   * Returns the Kubernetes events for the addresses that {@link #place} has moved away from a
-   * cordoned node, and for the addresses in {@code all} whose owner is still cordoned.
+   * Returns the node that owns the fewest addresses, but avoids cordoned nodes and unreachable
+   * speakers. The node with the fewest is often one that has just died and lost its addresses. A
+   * standby would then take a new address over, and announce it without first checking whether
+   * another host has it.
    */
-  Stream<Event> cordonEvents(List<PlacedAddress> all, String allocatorNode) {
-    return Stream.concat(
-        handedOver.stream().flatMap(placed -> CordonHandOver.movedEvents(placed, allocatorNode)),
-        all.stream().flatMap(placed -> handOver.stayEvents(placed, allocatorNode)));
+  private EligibleNode leastLoaded(List<EligibleNode> targets, IpAddress address) {
+    return Collections.min(
+        targets,
+        Comparator.comparing((EligibleNode node) -> !gate.isReachable(node.node()))
+            .thenComparing(EligibleNode::cordoned)
+            .thenComparingInt(node -> siblings.countOwnedBy(node.node(), address))
+            .thenComparingInt(node -> owned.of(node.node()))
+            .thenComparingLong(node -> StableHash.of(node.node(), address))
+            .thenComparing(EligibleNode::node));
+  }
+
+  private PlacedAddress placed(EvaluatedAddress address) {
+    Optional<Assignment> before = previous.assignment(address.address());
+    Optional<Choice> choice = Optional.ofNullable(choices.get(address.address()));
+    Optional<EligibleNode> owner = choice.map(Choice::owner);
+    String reason = choice.map(this::report).orElse("nobody");
+    String remark = address.reason().message().isEmpty() ? "" : ": " + address.reason().message();
+    return new PlacedAddress(
+        address, owner, epoch(address.address(), owner, before), reason + remark, before);
+  }
+
+  /** Records the events for the gate's verdict, and returns its explanation. */
+  private String report(Choice choice) {
+    Decided decided = choice.decided();
+    EvaluatedAddress address = decided.address();
+    String owner = choice.owner().node();
+    Optional<Proposal> move = decided.verdict().accepted();
+    String reason =
+        move.map(accepted -> accepted.explanation().apply(owner))
+            .orElseGet(
+                () ->
+                    decided.claimed()
+                        ? explanations.claimed(address, owner)
+                        : explanations.stays(address, owner, decided.verdict()));
+    move.ifPresent(
+        accepted ->
+            decided.from().ifPresent(from -> reportMove(choice, accepted.reason(), from, reason)));
+    Node node = nodes.get(owner);
+    if (node == null || !node.unschedulable()) {
+      return reason;
+    }
+    String why = explanations.despiteCordon(address, node, decided.verdict());
+    event(
+        address,
+        EventReason.STAYS_ON_CORDONED_NODE,
+        "stays on %s, which is cordoned, and its connections break if that node goes down: %s"
+            .formatted(owner, why));
+    return move.isEmpty() && !decided.claimed() && node.cordon().isPresent()
+        ? "stays on %s although it is cordoned: %s".formatted(owner, why)
+        : reason;
+  }
+
+  private void reportMove(Choice choice, MoveReason reason, String from, String explanation) {
+    EvaluatedAddress address = choice.decided().address();
+    if (reason == MoveReason.CORDON && address.retiring(from).isEmpty()) {
+      event(address, EventReason.NODE_CORDONED, "has moved: " + explanation);
+    } else if (reason == MoveReason.REQUESTED && gate.isReachable(from)) {
+      List<Effect> harm = gate.effects(address, from, choice.owner());
+      if (!harm.isEmpty()) {
+        event(
+            address,
+            EventReason.MOVE_DISTURBS_CLIENTS,
+            "has moved as requested (%s), and clients can notice that: %s"
+                .formatted(explanation, MoveEffects.describe(harm)));
+      }
+    }
+  }
+
+  private void event(EvaluatedAddress address, EventReason reason, String text) {
+    String message = "IP \"%s\" %s".formatted(address.address(), text);
+    for (AddressUser user : address.users()) {
+      events.add(
+          new Event(
+              user.service().ref(),
+              Event.Type.NORMAL,
+              reason,
+              message,
+              Event.SPEAKER,
+              allocatorNode));
+    }
+  }
+
+  /** Returns the Kubernetes events about the moves of {@link #place}, and about cordoned owners. */
+  List<Event> events() {
+    return events;
   }
 
   AddressCounts addressCounts() {
@@ -173,166 +266,11 @@ final class Ownership {
   }
 
   Map<IpAddress, Set<String>> nodesWithLocalPods() {
-    return podLocality.nodesWithLocalPods();
-  }
-
-  private void choose(Map<IpAddress, Choice> choices, EvaluatedAddress evaluated, Choice choice) {
-    choices.put(evaluated.address(), choice);
-    owned.add(choice.owner().node(), 1);
-    siblings.recordOwner(evaluated.address(), choice.owner().node());
-  }
-
-  /**
-   * Chooses the owner by the rules that do not depend on the load: a takeover, the Service's
-   * preferred node, the forwarding check, and the previous plan, in this order. Returns empty if
-   * none of them yields a node.
-   */
-  private Optional<Choice> chooseRegardlessOfLoad(EvaluatedAddress evaluated) {
-    Optional<Assignment> before = previous.assignment(evaluated.address());
-    for (Claim claim : claimsAbove(evaluated.address(), before)) {
-      Optional<EligibleNode> claimant =
-          evaluated
-              .eligibleNodes()
-              .best(claim.node())
-              .or(() -> podLocality.keptForNow(evaluated, claim.node()));
-      if (claimant.isPresent()) {
-        return claimant.map(node -> new Choice(node, explainClaim(node.node(), before, evaluated)));
-      }
-    }
-    Optional<Choice> preferred =
-        preferred(evaluated, before).or(() -> afterFailedForwarding(evaluated, before));
-    if (preferred.isPresent()) {
-      return preferred;
-    }
-    Optional<String> owner = before.flatMap(Assignment::owner).map(Candidate::node);
-    Optional<EligibleNode> retiring = owner.flatMap(evaluated::retiring);
-    if (retiring.isPresent()) {
-      return retiring.map(
-          node ->
-              new Choice(
-                  node,
-                  "stays on " + node.node() + ", which is retiring, for its existing clients"));
-    }
-    Optional<EligibleNode> waitingForPods =
-        owner.flatMap(node -> podLocality.keptForNow(evaluated, node));
-    if (waitingForPods.isPresent()) {
-      return waitingForPods.map(node -> new Choice(node, podLocality.whyKept(evaluated, node)));
-    }
-    for (Candidate candidate : before.map(Assignment::candidates).orElse(List.of())) {
-      String node = candidate.node();
-      boolean keepsOwner = before.orElseThrow().isOwnedBy(node);
-      Optional<EligibleNode> incumbent =
-          evaluated
-              .eligibleNodes()
-              .best(node)
-              .filter(next -> podLocality.mayFollow(evaluated, owner.orElse(node), next));
-      if (incumbent.isPresent()) {
-        String reason =
-            keepsOwner
-                ? "stays on " + node
-                : explainMove(node, owner.orElseThrow(), evaluated, false);
-        return Optional.of(new Choice(incumbent.get(), reason));
-      }
-    }
-    return Optional.empty();
-  }
-
-  /**
-   * Chooses as the address's owner the node that the annotation {@code herald.io/preferred-node}
-   * names, or returns empty if the annotation does not apply. It overrides {@code
-   * preferredNodeSelectors} and the preferences for nodes with pods, but is ignored if the node
-   * ranks lower for any other reason. A node whose speaker is unreachable is chosen only if it owns
-   * the address already. If a Service has several addresses of one IP family, the annotation
-   * applies only to the first.
-   */
-  private Optional<Choice> preferred(EvaluatedAddress evaluated, Optional<Assignment> before) {
-    return evaluated.users().stream()
-        .filter(user -> siblings.isFirst(evaluated.address(), user.service().key()))
-        .flatMap(user -> Annotations.preferredNode(user.service()).stream())
-        .flatMap(node -> evaluated.eligibleNodes().bestExceptForPreferences(node).stream())
-        .filter(node -> isOwner(node.node(), before) || !unreachable.contains(node.node()))
-        .findFirst()
-        .map(
-            node ->
-                new Choice(
-                    node,
-                    isOwner(node.node(), before)
-                        ? "stays on " + node.node()
-                        : "herald move, herald rebalance or %s chose %s"
-                            .formatted(ServiceAnnotation.PREFERRED_NODE.key(), node.node())));
-  }
-
-  /**
-   * Chooses a new owner if the address's Service does not answer probes through the current owner.
-   * The new owner is a node through which the Service does answer. An address that several Services
-   * share does not move, because that could break the other Services' connections. An address whose
-   * connections are spread over several nodes does not move either, because they do not depend on
-   * the owner's kube-proxy.
-   */
-  private Optional<Choice> afterFailedForwarding(
-      EvaluatedAddress evaluated, Optional<Assignment> before) {
-    String former = before.flatMap(Assignment::owner).map(Candidate::node).orElse("");
-    return Optional.ofNullable(unserved.get(evaluated.address()))
-        .filter(node -> evaluated.users().size() == 1 && !evaluated.isSpread())
-        .filter(node -> !unreachable.contains(node))
-        .flatMap(evaluated.eligibleNodes()::bestExceptForPodNode)
-        .map(
-            node ->
-                new Choice(
-                    node,
-                    "%s took over from %s, through which the Service does not answer"
-                        .formatted(node.node(), former)));
-  }
-
-  private static boolean isOwner(String node, Optional<Assignment> before) {
-    return before.filter(assignment -> assignment.isOwnedBy(node)).isPresent();
-  }
-
-  /**
-   * Returns the message that tells operators why {@code node} is the owner. It applies to a node
-   * that was chosen because it has reported that it already announces the address.
-   */
-  private String explainClaim(
-      String node, Optional<Assignment> before, EvaluatedAddress evaluated) {
-    return before
-        .flatMap(Assignment::owner)
-        .map(Candidate::node)
-        .map(
-            former ->
-                former.equals(node)
-                    ? "stays on " + node
-                    : explainMove(node, former, evaluated, true))
-        .orElse(node + " announces it already");
-  }
-
-  /**
-   * Returns the explanation of a move for operators, such as "b took over from a, which is
-   * leaving".
-   *
-   * @param claimed whether the new owner took the address over without waiting for the plan
-   */
-  private String explainMove(
-      String node, String former, EvaluatedAddress evaluated, boolean claimed) {
-    return node + " took over from " + former + ", " + cause(former, evaluated, claimed);
-  }
-
-  private String cause(String former, EvaluatedAddress evaluated, boolean claimed) {
-    Optional<NodeFailure> failure = health.failure(former, evaluated.address().family());
-    if (failure.isPresent()) {
-      return "which " + failure.get().describe();
-    }
-    boolean hasLiveSpeaker = speakers.contains(former);
-    // After a takeover, report that the former owner stopped responding even if it still looks
-    // healthy here. A standby detects a dead owner seconds before the allocator does.
-    if (claimed
-        && (!hasLiveSpeaker
-            || unreachable.contains(former)
-            || evaluated.eligibleNodes().bestExceptForPreferences(former).isPresent())) {
-      return "which stopped responding";
-    }
-    return health.isNotReady(former) && !hasLiveSpeaker
-        ? RankedNodes.NOT_READY
-        : evaluated.eligibleNodes().whyOutranked(former, hasLiveSpeaker);
+    Map<IpAddress, Set<String>> waiting = new HashMap<>(proposals.nodesWithLocalPods());
+    waiting
+        .keySet()
+        .removeIf(address -> choices.get(address).decided().verdict().accepted().isPresent());
+    return waiting;
   }
 
   /**
@@ -353,86 +291,6 @@ final class Ownership {
                     claim -> !before.map(plan -> plan.isOwnedBy(claim.node())).orElse(false))
                 .thenComparing(Claim::node))
         .toList();
-  }
-
-  /**
-   * Returns the nodes to which the address may move because {@code owner} is cordoned. The list is
-   * empty if the address stays, as it does if {@code herald.io/preferred-node} has chosen its node.
-   */
-  private List<EligibleNode> cordonTargets(EvaluatedAddress evaluated, String owner) {
-    List<EligibleNode> targets = handOver.targets(evaluated, owner);
-    return targets.isEmpty()
-            || preferred(evaluated, previous.assignment(evaluated.address())).isEmpty()
-        ? targets
-        : List.of();
-  }
-
-  private Choice afterCordon(EvaluatedAddress evaluated, CordonMove move) {
-    EligibleNode owner = leastLoaded(move.targets(), evaluated.address());
-    String state = evaluated.retiring(move.from()).isPresent() ? "retiring" : "cordoned";
-    return new Choice(
-        owner, "%s took over from %s, which is %s".formatted(owner.node(), move.from(), state));
-  }
-
-  /** The cordoned or retiring node that hands an address over, and the nodes that may get it. */
-  private record CordonMove(String from, List<EligibleNode> targets) {}
-
-  private EligibleNode leastLoaded(List<EligibleNode> nodes, IpAddress address) {
-    return nodes.stream()
-        .min(
-            Comparator.comparingInt(
-                    (EligibleNode node) -> siblings.countOwnedBy(node.node(), address))
-                .thenComparingInt(node -> owned.of(node.node()))
-                .thenComparingLong(node -> StableHash.of(node.node(), address))
-                .thenComparing(EligibleNode::node))
-        .orElseThrow();
-  }
-
-  private Choice leastLoaded(EvaluatedAddress evaluated) {
-    List<EligibleNode> best =
-        RankedNodes.avoidingCordons(preferReachable(evaluated.eligibleNodes().best()));
-    EligibleNode owner = leastLoaded(best, evaluated.address());
-    String reason =
-        owner.hasAllPods()
-            ? "all pods are on " + owner.node()
-            : best.size() < evaluated.eligibleNodes().all().size()
-                ? owner.node()
-                    + " ranks highest of "
-                    + evaluated.eligibleNodes().all().size()
-                    + " eligible nodes"
-                : owner.node()
-                    + " announces the fewest addresses of "
-                    + best.size()
-                    + " eligible nodes";
-    return new Choice(
-        owner,
-        previous
-            .assignment(evaluated.address())
-            .flatMap(Assignment::owner)
-            .map(former -> explainMove(owner.node(), former.node(), evaluated, false))
-            .orElse(reason));
-  }
-
-  /**
-   * Returns those of the nodes whose speakers are reachable, or all of them if none is. New
-   * addresses go to the node that owns the fewest, which is often one that has just died and lost
-   * its addresses. A standby would then take the new address over, and announce it without first
-   * checking whether another host on the LAN has it.
-   */
-  private List<EligibleNode> preferReachable(List<EligibleNode> nodes) {
-    List<EligibleNode> reached =
-        nodes.stream().filter(node -> !unreachable.contains(node.node())).toList();
-    return reached.isEmpty() ? nodes : reached;
-  }
-
-  private PlacedAddress placed(EvaluatedAddress evaluated, Optional<Choice> choice) {
-    Optional<Assignment> before = previous.assignment(evaluated.address());
-    Optional<EligibleNode> owner = choice.map(Choice::owner);
-    String reason = choice.map(Choice::reason).orElse("nobody");
-    String remark =
-        evaluated.reason().message().isEmpty() ? "" : ": " + evaluated.reason().message();
-    return new PlacedAddress(
-        evaluated, owner, epoch(evaluated.address(), owner, before), reason + remark, before);
   }
 
   /**

@@ -43,11 +43,9 @@ import java.util.stream.Stream;
  *       divided evenly among several survivors.
  * </ol>
  *
- * <p>A move can break connections, so an address moves only for a cause, such as a better-ranked
- * node, a cordon or an operator's request. It moves for balance only once after a cold start
- * ({@link StartupBalance}), and does not return to a former owner of equal rank. {@link
- * PodLocality} decides when it follows its pods. Failover does not wait for the allocator: a
- * standby takes over by itself and reports it, and the next plan confirms that node as the owner.
+ * <p>A move can break connections, so an address moves only for a {@link MoveReason}, and only if
+ * {@link MoveGate} accepts the harm. Failover does not wait for the allocator: a standby takes over
+ * by itself and reports it, and the next plan confirms that node as the owner.
  *
  * <p>Placement does no I/O, reads no clock and keeps no state. Every plan is computed in full from
  * a {@link PlacementInput}, so a new allocator is no special case. Rules that depend on time are
@@ -155,7 +153,7 @@ public final class Placement {
     byAddress(input)
         .forEach(
             (address, services) -> evaluatedAddresses.add(eligibility.evaluate(address, services)));
-    Ownership ownership = new Ownership(input);
+    Ownership ownership = new Ownership(input, settings.node());
     List<PlacedAddress> all = ownership.place(evaluatedAddresses);
     Standbys standbys = new Standbys(all, ownership.addressCounts());
     List<Assignment> assignments =
@@ -165,7 +163,7 @@ public final class Placement {
     List<Event> events =
         Stream.concat(
                 evaluatedAddresses.stream().flatMap(evaluated -> evaluated.warnings().stream()),
-                ownership.cordonEvents(all, settings.node()))
+                ownership.events().stream())
             .toList();
     Plan plan = Plan.of(version, assignments, ranges(configuration)).sharing(input.previous());
     SortedMap<IpAddress, Unannounced> addresses = unannounced(all);
@@ -211,8 +209,9 @@ public final class Placement {
   private static Assignment assignment(PlacedAddress placed, Standbys standbys, int maxCandidates) {
     List<Candidate> candidates = new ArrayList<>();
     placed.owner().map(EligibleNode::asCandidate).ifPresent(candidates::add);
+    boolean unready = placed.evaluated().isUnready();
     standbys.of(placed.address()).stream()
-        .limit(maxCandidates - 1L)
+        .limit(unready ? 0 : maxCandidates - 1L)
         .map(EligibleNode::asCandidate)
         .forEach(candidates::add);
     boolean retiring =
@@ -229,9 +228,9 @@ public final class Placement {
         candidates,
         placed.epoch(),
         retiring,
-        candidates.containsAll(fallbacks) ? List.of() : fallbacks,
+        unready || candidates.containsAll(fallbacks) ? List.of() : fallbacks,
         placed.previous().map(before -> before.formerOwnersAfterMoveTo(owner)).orElse(List.of()),
-        placed.evaluated().isUnready());
+        unready);
   }
 
   private static SortedMap<IpAddress, SortedSet<ServiceKey>> byAddress(PlacementInput input) {

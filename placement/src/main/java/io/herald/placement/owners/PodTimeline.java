@@ -11,30 +11,24 @@ import java.util.Set;
  * @param stableNodes for each address that waits to move to its Service's pods, the nodes that have
  *     had those pods for {@code StablePods.STABILIZATION_TIMEOUT}; see {@link
  *     PlacementResult#nodesWithLocalPods}
- * @param replaced the Services whose ready pods have all just been replaced
+ * @param starting the Services that cannot have connections, because their old pods have ended and
+ *     their new pods have never been ready
+ * @param replaced the Services whose ready pods have all just replaced other pods
+ * @param lost the Services whose ready pods have all just replaced pods that were lost with their
+ *     node
+ * @param deselected the Services whose selector has recently changed, and has left pods out that
+ *     may still have connections
  * @param unreadyTooLong the Services that have been without a ready pod for {@code
  *     PodChanges.UNREADY_TIMEOUT}
  */
 public record PodTimeline(
     Map<IpAddress, Set<String>> stableNodes,
-    Map<ServiceKey, Replacement> replaced,
+    Set<ServiceKey> starting,
+    Set<ServiceKey> replaced,
+    Set<ServiceKey> lost,
+    Set<ServiceKey> deselected,
     Set<ServiceKey> unreadyTooLong) {
 
-  public static final PodTimeline NONE = new PodTimeline(Map.of(), Map.of(), Set.of());
-
-  /**
-   * The state of a Service's pods just after they were replaced. The constants are ordered from the
-   * most to the least likely to have clients.
-   */
-  public enum Replacement {
-    /** An old pod may still be running and have clients. */
-    OLD_PODS_REMAIN,
-    /**
-     * The old pods have ended. The new pods may have had clients for a while, because they became
-     * ready before their node's speaker did, as after a reboot.
-     */
-    BEFORE_SPEAKER,
-    /** The old pods have ended, and the new pods have only just become ready. */
-    COMPLETE
-  }
+  public static final PodTimeline NONE =
+      new PodTimeline(Map.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
 }

@@ -123,6 +123,20 @@ final class RankedNodes {
   }
 
   /**
+   * Returns the named node if it has the highest rank, or ranks lower only because of where the
+   * pods are.
+   */
+  Optional<EligibleNode> bestExceptForPods(String node) {
+    return best(node).or(() -> lackingPods(node));
+  }
+
+  /** Returns the named node if it may announce the address. */
+  Optional<EligibleNode> find(String node) {
+    return best(node)
+        .or(() -> all.stream().filter(eligible -> eligible.node().equals(node)).findFirst());
+  }
+
+  /**
    * Returns whether the best nodes have ready pods of more Services with {@code
    * trafficDistribution: PreferSameNode} than this node has.
    */
@@ -170,8 +184,7 @@ final class RankedNodes {
    * matters only for a node that may not announce the address at all.
    */
   String whyOutranked(String node, boolean hasLiveSpeaker) {
-    Optional<EligibleNode> found =
-        all.stream().filter(eligible -> eligible.node().equals(node)).findFirst();
+    Optional<EligibleNode> found = find(node);
     if (found.isEmpty()) {
       return hasLiveSpeaker ? "which may not announce it any more" : "which has no live speaker";
     }

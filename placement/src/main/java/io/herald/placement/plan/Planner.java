@@ -15,7 +15,6 @@ import io.herald.placement.owners.Placement;
 import io.herald.placement.owners.PlacementInput;
 import io.herald.placement.owners.PlacementResult;
 import io.herald.placement.owners.PlacementSettings;
-import io.herald.placement.owners.PodTimeline;
 import io.herald.placement.owners.Unannounced;
 import io.herald.placement.owners.UnreachableOwners;
 import io.herald.placement.plan.PlannerInput.SpeakerRoster;
@@ -131,12 +130,7 @@ public final class Planner {
         settings.moveOnCordon()
             ? cordons.addTo(now.snapshot(), plan, speakers.live())
             : now.snapshot();
-    Set<String> reachable =
-        speakers.live().stream()
-            .filter(report -> !report.unreachable())
-            .map(SpeakerReport::node)
-            .collect(Collectors.toSet());
-    podChanges.update(snapshot, reachable, plan, nanos);
+    podChanges.update(now, plan);
     Set<String> reported =
         speakers.live().stream().map(SpeakerReport::node).collect(Collectors.toSet());
     return new PlacementInput(
@@ -146,10 +140,7 @@ public final class Planner {
         plan,
         now.claims(),
         now.inUse(),
-        new PodTimeline(
-            stablePods.stablePodNodes(nanos),
-            podChanges.replaced(),
-            podChanges.unreadyTooLong(nanos)),
+        podChanges.timeline(stablePods.stablePodNodes(nanos), nanos),
         unserved.update(speakers.live(), plan, nanos),
         early.update(reported, speakers.expected(), snapshot.nodes().size(), plan, nanos));
   }

@@ -6,6 +6,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,6 +49,17 @@ public record PlannerInput(
       Set<String> missing,
       List<SpeakerReport> down,
       Set<String> deadNodes) {
+
+    /**
+     * Returns the nodes that are down, or whose speaker is missing without a sign of life from the
+     * node.
+     */
+    Set<String> failedNodes() {
+      Set<String> failed = new HashSet<>(missing);
+      down.forEach(report -> failed.remove(report.node()));
+      failed.addAll(deadNodes);
+      return failed;
+    }
 
     /** Returns a roster in which no speaker is missing. */
     public static SpeakerRoster of(List<SpeakerReport> live) {

@@ -8,42 +8,48 @@ import io.herald.model.snapshot.PodState;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.placement.owners.PodTimeline.Replacement;
+import io.herald.placement.owners.PodTimeline;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Compares the Services' endpoints from one allocation pass to the next. It finds the Services
- * whose pods have just been replaced, and those that have been without a ready pod for a long time.
- * The pods of the first snapshot count as old, since they may have had clients for long. Not
- * thread-safe; times are those of {@link System#nanoTime}.
+ * Compares the Services' endpoints from one allocation pass to the next, to find out which pods can
+ * have connections. The pods of the first snapshot can, since their past is unknown.
+ *
+ * <p>A pod that leaves its Service has ended only if it was terminating, or if the nodes of all the
+ * Service's pods have failed. Otherwise only labels may have changed, so that it runs on with its
+ * connections. Herald never learns when such a pod ends, so the Service can have connections from
+ * then on. Not thread-safe; times are those of {@link System#nanoTime}.
  */
 final class PodChanges {
 
   /**
-   * How long an owner goes on answering for an address whose pods are present but not ready. An
-   * overloaded pod usually recovers, or is restarted by its liveness probe, within this time.
+   * How long an owner goes on answering for an address without a ready pod. An overloaded pod
+   * usually recovers, or is restarted by its liveness probe, within this time.
    */
   static final Duration UNREADY_TIMEOUT = Duration.ofMinutes(5);
 
-  /**
-   * How long a pod counts as new after it has first become ready. In a rolling update, this is the
-   * time within which the old pod must end.
-   */
+  /** How long a pod counts as new after it has first become ready. */
   static final Duration NEW_FOR = Duration.ofSeconds(10);
 
-  /** How long a pod counts as new if it has become ready before its node's speaker has started. */
-  static final Duration NEW_WITHOUT_SPEAKER_FOR = Duration.ofMinutes(2);
-
   /**
-   * The pods of a Service with more endpoints than this never count as new, to bound the memory.
+   * Replaces {@link #NEW_FOR} if the old pods were lost with their node. After a reboot, the node's
+   * speaker can start much later than its other pods.
    */
+  static final Duration NEW_AFTER_FAILURE_FOR = Duration.ofMinutes(2);
+
+  /** How long a node counts as failed after it was last down, because its kubelet reports later. */
+  static final Duration FAILED_FOR = Duration.ofMinutes(5);
+
+  /** The pods of a Service with more endpoints than this are not tracked, to bound the memory. */
   static final int MAX_ENDPOINTS = 32;
 
   /** The state of one Service whose pods have changed recently. */
@@ -51,8 +57,14 @@ final class PodChanges {
     /** The pods that have never been ready. */
     final Set<IpAddress> starting = new HashSet<>();
 
-    /** The time at which each new pod stops counting as new. */
-    final Map<IpAddress, Long> newUntil = new HashMap<>();
+    /** The time at which each new pod has first become ready. */
+    final Map<IpAddress, Long> readyAt = new HashMap<>();
+
+    /**
+     * The nodes that had all pods of the Service and had failed, when a pod vanished or was
+     * evicted.
+     */
+    final Set<String> failedNodes = new HashSet<>();
 
     /**
      * The number of endpoints, apart from those that were starting, when the Service was last
@@ -61,13 +73,6 @@ final class PodChanges {
     int replicas;
 
     long changedAt;
-    boolean beforeSpeaker;
-
-    /**
-     * True if a ready pod on a live node has left the Service without terminating first. Its labels
-     * have probably changed, so it still has its connections.
-     */
-    boolean oldPodMayRun;
 
     Rollout(int replicas, long now) {
       this.replicas = replicas;
@@ -77,46 +82,79 @@ final class PodChanges {
 
   private final Map<ServiceKey, Rollout> rollouts = new HashMap<>();
   private final Map<ServiceKey, Long> unreadySince = new HashMap<>();
+  private final Map<ServiceKey, Long> selectorChangedAt = new HashMap<>();
+
+  /** The Services that a pod has left without ending. */
+  private final Set<ServiceKey> withUnlistedPods = new HashSet<>();
+
+  /** The time at which each failed node was last down. */
+  private final Map<String, Long> downAt = new HashMap<>();
+
   private Optional<ClusterSnapshot> last = Optional.empty();
 
-  /**
-   * Records the changes since the last snapshot.
-   *
-   * @param speakers the nodes whose speakers are reachable
-   * @param plan the current plan
-   */
-  void update(ClusterSnapshot snapshot, Set<String> speakers, Plan plan, long now) {
+  /** Records the changes since the last input. {@code plan} is the current plan. */
+  void update(PlannerInput input, Plan plan) {
+    ClusterSnapshot snapshot = input.snapshot();
+    ClusterSnapshot previous = last.orElse(snapshot);
+    last = Optional.of(snapshot);
+    long now = input.nanos();
+    input.speakers().failedNodes().forEach(node -> downAt.put(node, now));
+    downAt.values().removeIf(at -> now - at >= FAILED_FOR.toNanos());
     unreadySince.keySet().removeIf(service -> !snapshot.endpointsOf(service).isUnready());
-    for (ServiceKey service : snapshot.services().keySet()) {
+    for (ServiceKey service : input.addresses().keySet()) {
       Endpoints after = snapshot.endpointsOf(service);
-      Endpoints before = last.orElse(snapshot).endpointsOf(service);
+      Endpoints before = previous.endpointsOf(service);
       if (after.isUnready()) {
         unreadySince.putIfAbsent(service, now);
       }
-      if (!after.equals(before) && !snapshot.services().get(service).ingress().isEmpty()) {
-        recordChange(service, before, after, speakers, now);
+      if (!after.equals(before)) {
+        recordChange(service, before, after, now);
+      }
+      Service old = previous.services().get(service);
+      Service current = snapshot.services().get(service);
+      if (old != null
+          && current != null
+          && old.exposure().selector() != current.exposure().selector()) {
+        selectorChangedAt.put(service, now);
       }
     }
-    last = Optional.of(snapshot);
-    rollouts.keySet().retainAll(snapshot.services().keySet());
-    rollouts.values().forEach(rollout -> rollout.newUntil.values().removeIf(end -> now - end >= 0));
-    // Forget a replacement once the addresses are on the pods' node. If that node failed next, the
-    // remembered replacement would move them from its standby back to the failed node.
-    replaced().keySet().stream()
-        .filter(service -> isOnPodNode(snapshot, snapshot.services().get(service), plan))
-        .forEach(rollouts::remove);
+    forgetOutdated(input, plan);
+  }
+
+  private void forgetOutdated(PlannerInput input, Plan plan) {
+    long now = input.nanos();
+    withUnlistedPods.removeIf(service -> !input.addresses().containsKey(service));
+    selectorChangedAt.values().removeIf(at -> now - at >= UNREADY_TIMEOUT.toNanos());
+    rollouts.keySet().removeIf(service -> !input.addresses().containsKey(service));
     rollouts
         .values()
         .removeIf(
             rollout ->
                 rollout.starting.isEmpty()
-                    && now - rollout.changedAt >= NEW_WITHOUT_SPEAKER_FOR.toNanos());
+                    && rollout.failedNodes.isEmpty()
+                    && now - rollout.changedAt >= NEW_AFTER_FAILURE_FOR.toNanos());
+    rollouts.values().forEach(rollout -> rollout.failedNodes.retainAll(downAt.keySet()));
+    // Forget a replacement once the addresses are on the pods' node. If that node failed next, the
+    // remembered replacement would move them from its standby back to the failed node.
+    for (ServiceKey service :
+        changedServices(service -> isReplaced(service, NEW_AFTER_FAILURE_FOR, now))) {
+      String node = endpoints(service).podNode().orElse("");
+      if (input.addresses().getOrDefault(service, List.of()).stream()
+          .allMatch(
+              address ->
+                  plan.assignment(address)
+                      .filter(planned -> planned.isOwnedBy(node))
+                      .isPresent())) {
+        rollouts.get(service).readyAt.clear();
+        rollouts.get(service).failedNodes.clear();
+      }
+    }
   }
 
-  private void recordChange(
-      ServiceKey service, Endpoints before, Endpoints after, Set<String> speakers, long now) {
+  private void recordChange(ServiceKey service, Endpoints before, Endpoints after, long now) {
     if (Math.max(count(before), count(after)) > MAX_ENDPOINTS) {
       rollouts.remove(service);
+      withUnlistedPods.add(service);
       return;
     }
     Rollout rollout =
@@ -128,63 +166,103 @@ final class PodChanges {
     rollout.changedAt = now;
     Map<IpAddress, PodState> old = before.podStates();
     Map<IpAddress, PodState> pods = after.podStates();
-    rollout.starting.retainAll(pods.keySet());
-    pods.keySet().stream().filter(pod -> !old.containsKey(pod)).forEach(rollout.starting::add);
-    for (IpAddress pod : pods.keySet()) {
-      if (pods.get(pod) == PodState.READY && rollout.starting.remove(pod)) {
-        rollout.beforeSpeaker = !speakers.containsAll(after.readyNodes());
-        Duration time = rollout.beforeSpeaker ? NEW_WITHOUT_SPEAKER_FOR : NEW_FOR;
-        rollout.newUntil.put(pod, now + time.toNanos());
-      }
-    }
-    rollout.oldPodMayRun |=
-        !Collections.disjoint(speakers, before.readyNodes())
-            && old.keySet().stream()
-                .anyMatch(pod -> old.get(pod) == PodState.READY && !pods.containsKey(pod));
-  }
 
-  /**
-   * Returns the Services whose ready pods are all new. A Service must have as many ready pods as it
-   * had before, because the first new pod of a rollout does not show where the others will run.
-   */
-  Map<ServiceKey, Replacement> replaced() {
-    Map<ServiceKey, Replacement> replaced = new HashMap<>();
-    rollouts.forEach(
-        (service, rollout) -> {
-          Endpoints endpoints = last.orElseThrow().endpointsOf(service);
-          if (!rollout.newUntil.isEmpty()
-              && countReady(endpoints) >= Math.max(1, rollout.replicas)
-              && endpoints.readyPods().stream()
-                  .flatMap(ReadyPods::pods)
-                  .allMatch(pod -> rollout.newUntil.containsKey(pod.address()))) {
-            replaced.put(service, replacement(rollout, endpoints));
+    // Endpoints that name no node have no addresses here, so any change of them counts too.
+    boolean vanished =
+        (before.anyServing() && old.isEmpty())
+            || old.keySet().stream()
+                .anyMatch(
+                    pod ->
+                        !pods.containsKey(pod)
+                            && !rollout.starting.contains(pod)
+                            && !before.terminatingPods().contains(pod));
+    Set<String> nodes = before.nodes();
+    boolean allFailed = !nodes.isEmpty() && downAt.keySet().containsAll(nodes);
+    // Kubernetes evicts the pods of a node that stays down, but they cannot close their
+    // connections.
+    boolean evicted =
+        !after.terminatingPods().isEmpty() && nodes.stream().allMatch(node -> isDown(node, now));
+    if (allFailed && (vanished || evicted)) {
+      rollout.failedNodes.addAll(nodes);
+    } else if (vanished) {
+      withUnlistedPods.add(service);
+    }
+
+    rollout.starting.retainAll(pods.keySet());
+    rollout.readyAt.keySet().retainAll(pods.keySet());
+    pods.forEach(
+        (pod, state) -> {
+          if (!old.containsKey(pod)) {
+            rollout.starting.add(pod);
+          }
+          if (state == PodState.READY && rollout.starting.remove(pod)) {
+            rollout.readyAt.put(pod, now);
           }
         });
-    return replaced;
   }
 
-  private static Replacement replacement(Rollout rollout, Endpoints endpoints) {
-    if (rollout.oldPodMayRun || !rollout.starting.containsAll(endpoints.unreadyPods())) {
-      return Replacement.OLD_PODS_REMAIN;
-    }
-    return rollout.beforeSpeaker ? Replacement.BEFORE_SPEAKER : Replacement.COMPLETE;
+  /** Returns the facts for placement, with {@code stableNodes} added unchanged. */
+  PodTimeline timeline(Map<IpAddress, Set<String>> stableNodes, long now) {
+    return new PodTimeline(
+        stableNodes,
+        changedServices(
+            service ->
+                endpoints(service).isUnready()
+                    && hasOnlyStartingUnreadyPods(service)
+                    && !withUnlistedPods.contains(service)),
+        changedServices(service -> isReplaced(service, NEW_FOR, now)),
+        changedServices(service -> isLost(service, now)),
+        selectorChangedAt.keySet().stream()
+            .filter(withUnlistedPods::contains)
+            .collect(Collectors.toSet()),
+        unreadySince.keySet().stream()
+            .filter(service -> now - unreadySince.get(service) >= UNREADY_TIMEOUT.toNanos())
+            .collect(Collectors.toSet()));
   }
 
   /**
-   * Returns the Services whose pods have been present but not ready for {@link #UNREADY_TIMEOUT}.
+   * Returns whether all ready pods of the Service have become ready within the given time. There
+   * must be as many as before, because the first new pod of a rollout does not show where the
+   * others will run.
    */
-  Set<ServiceKey> unreadyTooLong(long now) {
-    return unreadySince.keySet().stream()
-        .filter(service -> now - unreadySince.get(service) >= UNREADY_TIMEOUT.toNanos())
-        .collect(Collectors.toSet());
+  private boolean isReplaced(ServiceKey service, Duration within, long now) {
+    Rollout rollout = rollouts.get(service);
+    Endpoints endpoints = endpoints(service);
+    return countReady(endpoints) >= Math.max(1, rollout.replicas)
+        && endpoints.readyPods().stream()
+            .flatMap(ReadyPods::pods)
+            .map(pod -> rollout.readyAt.get(pod.address()))
+            .allMatch(at -> at != null && now - at < within.toNanos());
   }
 
-  private static boolean isOnPodNode(ClusterSnapshot snapshot, Service service, Plan plan) {
-    String node = snapshot.endpointsOf(service.key()).podNode().orElse("");
-    return service.ingress().stream()
-        .allMatch(
-            address ->
-                plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent());
+  /**
+   * Returns whether the Service's old pods were lost with their node, and have just been replaced.
+   * Either the new pods run on that node, as after a reboot, or it is still down. If it is back and
+   * the new pods are elsewhere, the old ones may have survived a brief failure.
+   */
+  private boolean isLost(ServiceKey service, long now) {
+    Set<String> failed = rollouts.get(service).failedNodes;
+    return !failed.isEmpty()
+        && (endpoints(service).podNode().filter(failed::contains).isPresent()
+            || failed.stream().allMatch(node -> isDown(node, now)))
+        && hasOnlyStartingUnreadyPods(service)
+        && isReplaced(service, NEW_AFTER_FAILURE_FOR, now);
+  }
+
+  private boolean isDown(String node, long now) {
+    return Objects.equals(downAt.get(node), now);
+  }
+
+  private boolean hasOnlyStartingUnreadyPods(ServiceKey service) {
+    return rollouts.get(service).starting.containsAll(endpoints(service).unreadyPods());
+  }
+
+  private Set<ServiceKey> changedServices(Predicate<ServiceKey> wanted) {
+    return rollouts.keySet().stream().filter(wanted).collect(Collectors.toSet());
+  }
+
+  private Endpoints endpoints(ServiceKey service) {
+    return last.orElseThrow().endpointsOf(service);
   }
 
   private static int count(Endpoints endpoints) {

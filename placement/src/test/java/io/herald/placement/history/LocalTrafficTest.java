@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.config.PendingConfiguration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
@@ -15,6 +20,7 @@ import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,14 +58,14 @@ class LocalTrafficTest {
   }
 
   private Endpoints withoutUnverified(ClusterSnapshot snapshot) {
-    return traffic.withoutUnverified(snapshot).endpointsOf(LOCAL.key());
+    return traffic.withoutUnverified(snapshot, Plan.EMPTY).endpointsOf(LOCAL.key());
   }
 
   @Test
   void initially_allNodesCountAsServing() {
     var snapshot = cluster(List.of("a", "b"), List.of("a", "b"));
     assertThat(see(snapshot)).isEmpty();
-    assertThat(traffic.withoutUnverified(snapshot)).isEqualTo(snapshot);
+    assertThat(traffic.withoutUnverified(snapshot, Plan.EMPTY)).isEqualTo(snapshot);
   }
 
   @Test
@@ -115,6 +121,28 @@ class LocalTrafficTest {
             .get(0);
 
     assertThat(check.hosts()).containsExactly(hosts.split(" "));
+  }
+
+  @Test
+  void owner_isNotLeftOut_althoughAnotherKubeProxyAnswersFirst() {
+    see(cluster(List.of(), List.of()));
+    var address = IpAddress.parse("192.168.1.210");
+    var both =
+        cluster(List.of("a", "b"), List.of("a", "b"))
+            .withServices(Map.of(LOCAL.key(), LOCAL.withIngress(List.of(address))));
+    see(both).stream()
+        .filter(check -> check.node().equals("b"))
+        .forEach(check -> traffic.recordAnswer(check, true, 0));
+    var owned =
+        new Assignment(
+            address,
+            new TreeSet<>(Set.of(LOCAL.key())),
+            List.of(new Candidate("a", LinkSelection.ALL)),
+            1);
+    Plan plan = Plan.of(PlanVersion.NONE, List.of(owned), List.of());
+
+    assertThat(withoutUnverified(both).readyNodes()).containsExactly("b");
+    assertThat(traffic.withoutUnverified(both, plan)).isEqualTo(both);
   }
 
   @Test

@@ -3,14 +3,17 @@ package io.herald.placement.owners;
 import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.DataPlane;
-import io.herald.model.report.MoveEffects;
-import io.herald.model.report.MoveEffects.Effect;
-import io.herald.model.report.MoveEffects.Kind;
-import io.herald.model.report.MoveEffects.Route;
+import io.herald.model.report.RingReport;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.placement.owners.MoveEffects.Effect;
+import io.herald.placement.owners.MoveEffects.Kind;
+import io.herald.placement.owners.MoveEffects.Route;
+import io.herald.placement.owners.MoveEffects.Side;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +34,7 @@ class MoveEffectsTest {
           """
           TCP          | true  | false | KUBE_PROXY            | []
           TCP          | false | false | KUBE_PROXY            | [TCP]
-          TCP          | false | true  | KUBE_PROXY            | []
+          TCP          | false | true  | KUBE_PROXY            | [TCP]
           TCP          | true  | false | CALICO_EBPF           | []
           TCP          | true  | false | CILIUM_AND_KUBE_PROXY | [TCP]
           TCP          | true  | true  | CILIUM_AND_KUBE_PROXY | [TCP]
@@ -44,11 +47,16 @@ class MoveEffectsTest {
           """)
   void effects(
       String services, boolean passesPackets, boolean spread, DataPlane target, String expected) {
+    var rings =
+        passesPackets
+            ? List.of(new RingReport("eth0", IpFamily.IPV4, List.of("a")))
+            : List.<RingReport>of();
     var route =
-        new Route(
-            DataPlane.KUBE_PROXY,
-            target,
-            passesPackets ? Optional.empty() : Optional.of("no ring"),
+        Route.between(
+            new Side("a", DataPlane.KUBE_PROXY, List.of(), Optional.empty()),
+            new Side("b", target, rings, Optional.empty()),
+            IpFamily.IPV4,
+            LinkSelection.ALL,
             spread);
 
     assertThat(
@@ -60,9 +68,22 @@ class MoveEffectsTest {
 
   @Test
   void unknownServices_areNeverHarmless() {
-    assertThat(MoveEffects.of(List.of(), Route.ideal(false)))
+    assertThat(
+            MoveEffects.of(
+                List.of(),
+                new Route(DataPlane.KUBE_PROXY, DataPlane.KUBE_PROXY, Optional.empty(), false)))
         .map(Effect::kind)
         .containsExactly(Kind.UNKNOWN);
+  }
+
+  @Test
+  void serviceWhosePortsWereNotRead_isNeverHarmless() {
+    var route =
+        new Route(DataPlane.KUBE_PROXY, DataPlane.KUBE_PROXY, Optional.of("no ring"), false);
+
+    assertThat(MoveEffects.of(List.of(service("web").exposure(Exposure.NONE).build()), route))
+        .map(Effect::kind)
+        .containsExactly(Kind.TCP, Kind.UNKNOWN);
   }
 
   private static Service with(String word) {

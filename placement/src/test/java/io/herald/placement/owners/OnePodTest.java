@@ -119,13 +119,25 @@ class OnePodTest {
   @ParameterizedTest(name = "{0}: {1}")
   @CsvSource({
     "tcp,      a rolling update,  0:a1:a 60:a1+b1?:a 62:a1+b1:a 62:a1!+b1:b 99:b1:b",
-    "udp,      a rolling update,  0:a1:a 60:a1+b1?:a 62:a1+b1:a 62:a1!+b1:a 68:b1:b",
-    "affinity, a rolling update,  0:a1:a 60:a1+b1?:a 62:a1+b1:a 62:a1!+b1:a 68:b1:b",
-    "no-rules, a rolling update,  0:a1:a 60:a1+b1?:a 62:a1+b1:a 62:a1!+b1:a 68:b1:b",
+    "udp,      a rolling update,  0:a1:a 60:a1+b1?:a 62:a1+b1:a 62:a1!+b1:a 68:b1:a 200:b1:a",
+    "affinity, a rolling update,  0:a1:a 60:a1+b1?:a 62:a1+b1:a 62:a1!+b1:a 68:b1:a 200:b1:a",
+    "no-rules, a rolling update,  0:a1:a 60:a1+b1?:a 62:a1+b1:a 62:a1!+b1:a 68:b1:a 200:b1:a",
+    "no-rules, the old pod ends at once, 0:a1:a 60:a1+b1?:a 62:a1!+b1:a 62:b1:a 200:b1:a",
     "udp,      the old pod ends late, 0:a1:a 60:a1+b1:a 62:a1!+b1:a 92:b1:a 200:b1:a",
     "no-rules, the old pod ends late, 0:a1:a 60:a1+b1:a 62:a1!+b1:a 92:b1:a 200:b1:a",
-    "udp,      Recreate,          0:a1:a 60:a1!:a 62::nobody 63:b1?:nobody 65:b1:b",
-    "udp,      the new pod starts slowly, 0:a1:a 60:a1!+b1?:a 62:b1?:a 300:b1:b",
+    "udp,      Recreate,          0:a1:a 60:a1!:a 62::nobody 63:b1?:b 65:b1:b",
+    "no-rules, Recreate,          0:a1:a 60:a1!:a 62::nobody 63:b1?:b 65:b1:b",
+    "no-rules, Recreate on the same node, 0:a1:a 60:a1!:a 62::nobody 63:a2?:nobody 65:a2:a",
+    "no-rules, the new pod is first seen ready, 0:a1:a 60:a1!:a 62::nobody 65:b1:a 200:b1:a",
+    "tcp,      the new pod is first seen ready, 0:a1:a 60:a1!:a 62::nobody 65:b1:b",
+    "no-rules, two replicas are recreated, 0:c1:c 1:b1+c1:c 60:b1!+c1!:c 62::nobody 65:a2+b2:c",
+    "udp,      the new pod starts slowly, 0:a1:a 60:a1!+b1?:a 62:b1?:b 300:b1:b",
+    "udp,      the new pod never starts, 0:a1:a 60:a1!+b1?:a 62:b1?:b 362:b1?:nobody 400:b1?:nobody",
+    "no-rules, the new pod was ready before, 0:a1:a 60:a1!+b1:a 61:a1!+b1?:a 62:b1?:a 70:b1:a",
+    "no-rules, the old pod is only unready, 0:a1:a 60:a1?+b1?:a 100:a1?+b1?:a",
+    "no-rules, the old pod is relabelled, 0:a1:a 60:b1?:a 70:b1:a",
+    "no-rules, an unready pod is relabelled, 0:a1:a 50:a1?:a 60:b1?:a 70:b1:a",
+    "no-rules, Recreate long after a relabelling, 0:a1:a 60:a2:a 900:a2!:a 902::nobody 903:b1?:nobody 905:b1:a",
     "no-rules, the selector changes, 0:a1:a 60:b1:a 200:b1:a",
     "tcp,      the selector changes, 0:a1:a 60:b1:b",
     "tcp,      scaling down,      0:a1:a 1:a1+b1:a 60:b1:a 69:b1:a 70:b1:b",
@@ -187,14 +199,100 @@ class OnePodTest {
   void afterAReboot_addressReturnsToThePod(String kind, String withSpeaker, String withRules) {
     create(kind);
     play("0:a1:a");
-    site.dies("a").claim(VIP, "c", 2);
-    play("1:a1:c 35:a2:c");
+    site.dies("a").claim(VIP, "c", 2).deadNodes.add("a");
+    play("1:a1:c");
+    site.deadNodes.clear();
+    play("35:a2:c");
     site.claims.clear();
 
     site.node("a");
     assertThat(ownerAt(55, "a2")).isEqualTo(withSpeaker);
     useNodeRules();
     assertThat(ownerAt(60, "a2")).isEqualTo(withRules);
+  }
+
+  /** Node a has the pod and is down for a minute, so that c takes the address over. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the pod starts again,                   1:a1?:c,  61:a2?:a 70:a2:a",
+    "it is ready at once,                    1:a1?:c,  61:a2:a",
+    "it was evicted meanwhile,               1:a1!:c,  61::nobody 62:a2:a",
+    "it has survived,                        1:a1?:c,  61:a1:c 200:a1:c",
+    "it has survived and is updated,         1:a1?:c,  61:a1:c 70:a1!+a2:c 72:a2:c",
+    "it has survived and is relabelled,      1:a1?:c,  61:a1:c 70:b1:c",
+    "it is relabelled long afterwards,       1:a1?:c,  61:a1:c 400:a1:c 401:a2:c",
+    "another node gets it while a is down,   1:a1?:c 50:b1:b, 61:b1:b",
+  })
+  void afterAFailureWithoutTheRules_addressFollows_onlyIfThePodWasLost(
+      String what, String down, String back) {
+    create("no-rules");
+    play("0:a1:a");
+    site.dies("a").claim(VIP, "c", 2).deadNodes.add("a");
+    play(down);
+    site.claims.clear();
+    site.node("a").deadNodes.clear();
+
+    play(back);
+  }
+
+  @Test
+  void failureOfOneOfTwoNodes_doesNotExcuseALaterUpdate() {
+    create("no-rules");
+    play("0:a1:a 1:a1+b1:a");
+    site.dies("b").deadNodes.add("b");
+    play("10:a1+b1?:a 11:a1+b1!:a");
+    site.node("b").deadNodes.clear();
+
+    play("60:a1:a 70:a1+b2:a 80:a1!+b2+b3:a 85:b2+b3:a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tcp, d", "udp, a", "no-rules, a"})
+  void podOnANewNode_getsTheAddressWhenTheSpeakerStarts_onlyUnnoticed(String kind, String owner) {
+    create(kind);
+    play("0:a1:a 60:a1!+d1:a 62:d1:a");
+    site.node("d");
+    if (!kind.equals("no-rules")) {
+      site.ring("d", "a", "b", "c");
+    }
+
+    play("80:d1:a 95:d1:" + owner);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the new pods come,       61::a 100:b1?:a 110:b1:a",
+    "the new pods never come, 61::a 360::a 361::nobody",
+  })
+  void selectorIsSwitchedToNoPod_ownerGoesOnAnsweringForTheOldOnes(String what, String steps) {
+    create("no-rules");
+    play("0:a1:a");
+    var ports = Map.of(1L, new ServicePort("TCP", 53));
+    site.service(service("s").ingress(VIP).exposure(new Exposure(ports, false, List.of(), 2)), VIP);
+
+    play(steps);
+  }
+
+  @Test
+  void startingPods_doNotTakeTheAddressFromThePreferredNode() {
+    site.service(service("s").annotation("herald.io/preferred-node", "c"), VIP);
+
+    play("0:a1:c 60:a1!:c 62::nobody 63:b1?:nobody 65:b1:c");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tcp, 0", "udp, 1", "no-rules, 1"})
+  void requestedMove_takesPlace_andAnEventNamesItsHarm(String kind, int events) {
+    create(kind);
+    play("0:a1:a");
+    site.label("a", Node.EXCLUDE_LABEL);
+
+    assertThat(ownerAt(1, "a1")).isIn("b", "c");
+    assertThat(site.warnings())
+        .hasSize(events)
+        .allMatch(event -> event.startsWith("MoveDisturbsClients"))
+        .allMatch(
+            event -> event.contains(kind.equals("udp") ? "UDP flows" : "the node rules are off"));
   }
 
   @ParameterizedTest

@@ -403,7 +403,7 @@ class PlacementTest {
     assertThat(site.owner(VIP)).isEqualTo("a");
     site.label("c", "near").place();
     assertThat(site.candidates(VIP)).containsExactly("c", "a", "b");
-    assertThat(site.warnings()).isEmpty();
+    assertThat(site.warnings()).singleElement().asString().startsWith("MoveDisturbsClients");
   }
 
   @Test
@@ -471,7 +471,7 @@ class PlacementTest {
     assertThat(site.place().result.events()).isEqualTo(said);
     site.node("b").place();
     assertThat(site.owner(VIP)).isEqualTo("b");
-    assertThat(site.warnings()).isEmpty();
+    assertThat(site.warnings()).singleElement().asString().startsWith("MoveDisturbsClients");
   }
 
   @Test

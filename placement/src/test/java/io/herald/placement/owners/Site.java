@@ -281,7 +281,7 @@ final class Site {
         plan,
         claims,
         inUse,
-        new PodTimeline(steady, Map.of(), Set.of()),
+        new PodTimeline(steady, Set.of(), Set.of(), Set.of(), Set.of(), Set.of()),
         Map.of(),
         placedEarly);
   }

@@ -1,18 +1,23 @@
-package io.herald.model.report;
+package io.herald.placement.owners;
 
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.report.DataPlane;
 import io.herald.model.report.DataPlane.Feature;
+import io.herald.model.report.RingReport;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides what the clients of an address notice when it moves to another node. Herald makes an
- * optional move only if they notice nothing. Herald's commands print the effects before they move
- * an address.
+ * Predicts what the clients of an address notice when it moves to another node. {@link MoveGate}
+ * weighs every planned move with it, and Herald's commands print its result before they move an
+ * address.
  */
 public final class MoveEffects {
 
@@ -37,6 +42,22 @@ public final class MoveEffects {
   public record Effect(Kind kind, String text) {}
 
   /**
+   * The old or the new owner of an address.
+   *
+   * @param rings the nodes to which this node has verified that it can pass packets
+   * @param problem why the node rules do not work on the node, if that is known
+   */
+  public record Side(
+      String node, DataPlane dataPlane, List<RingReport> rings, Optional<String> problem) {
+
+    /** Returns the problem of a node whose speaker does not load the node rules. */
+    public static String rulesOff(String node) {
+      return "the node rules are off on %s, or its speaker is of an earlier release"
+          .formatted(node);
+    }
+  }
+
+  /**
    * The properties of an address's old and new owner that decide whether clients notice the move.
    *
    * @param obstacle why the new owner cannot pass packets to the old one; empty if it has verified
@@ -47,11 +68,24 @@ public final class MoveEffects {
   public record Route(DataPlane from, DataPlane to, Optional<String> obstacle, boolean spread) {
 
     /**
-     * Returns the best case for moving an address, in which both nodes use kube-proxy and can pass
-     * packets to each other.
+     * Returns the route between two nodes.
+     *
+     * @param links the interfaces on which the new owner would announce the address
+     * @param spread whether the address is spread; that counts only if the new owner can pass
+     *     packets to the old one
      */
-    public static Route ideal(boolean spread) {
-      return new Route(DataPlane.KUBE_PROXY, DataPlane.KUBE_PROXY, Optional.empty(), spread);
+    public static Route between(
+        Side from, Side to, IpFamily family, LinkSelection links, boolean spread) {
+      if (RingReport.allReach(to.rings(), links, family, from.node())) {
+        return new Route(from.dataPlane(), to.dataPlane(), Optional.empty(), spread);
+      }
+      String obstacle =
+          to.problem()
+              .or(from::problem)
+              .orElse(
+                  "%s has not verified that it can forward packets to %s (docs/failover.md)"
+                      .formatted(to.node(), from.node()));
+      return new Route(from.dataPlane(), to.dataPlane(), Optional.of(obstacle), false);
     }
 
     private Optional<DataPlane> lacking(Feature feature) {
@@ -94,10 +128,14 @@ public final class MoveEffects {
     return effects;
   }
 
+  /** Joins the effects' texts into one clause. */
+  static String describe(List<Effect> effects) {
+    return effects.stream().map(Effect::text).collect(Collectors.joining("; "));
+  }
+
   private static Optional<String> tcp(Route route) {
     return route
         .obstacle()
-        .filter(why -> !route.spread())
         .map(why -> "moving cuts the open connections: " + why)
         .or(
             () ->
@@ -124,7 +162,8 @@ public final class MoveEffects {
   }
 
   private static boolean hasUnknownPorts(Service service) {
-    return service.omissions().overBudget()
+    // Herald does not read the ports of a Service of which it only announces the externalIPs.
+    return service.exposure().ports().isEmpty()
         || service.exposure().ports().size() >= Exposure.MAX_PORTS;
   }
 }

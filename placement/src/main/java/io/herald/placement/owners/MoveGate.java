@@ -1,0 +1,145 @@
+package io.herald.placement.owners;
+
+import io.herald.model.report.DataPlane;
+import io.herald.model.report.NodeRulesStatus;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.owners.MoveEffects.Effect;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Decides whether an address leaves its owner. Every planned move passes {@link #decide}, which
+ * accepts a proposal only if its reason accepts what the move does to the address's clients. An
+ * instance is valid for one run of {@link Placement}. Not thread-safe.
+ */
+final class MoveGate {
+
+  /**
+   * A proposal to move an address.
+   *
+   * @param targets the nodes to which it could move
+   * @param due false while the reason still waits
+   * @param explanation returns the message for operators, given the name of the new owner
+   */
+  record Proposal(
+      MoveReason reason,
+      List<EligibleNode> targets,
+      boolean due,
+      UnaryOperator<String> explanation) {}
+
+  /**
+   * The gate's answer for one address.
+   *
+   * @param accepted the proposal that has passed, with only the targets that have passed; empty if
+   *     the address stays
+   * @param refused for each reason that was refused, what clients would have noticed at its least
+   *     harmful target. The list is empty if the reason only waits, or if a speaker is unreachable
+   */
+  record Verdict(Optional<Proposal> accepted, Map<MoveReason, List<Effect>> refused) {
+    static final Verdict STAYS = new Verdict(Optional.empty(), Map.of());
+  }
+
+  private final Map<String, SpeakerReport> reachable = new HashMap<>();
+  private final Set<ServiceKey> withoutClients;
+  private final Map<String, MoveEffects.Side> sides = new HashMap<>();
+
+  MoveGate(PlacementInput input) {
+    withoutClients = input.pods().starting();
+    input.speakers().stream()
+        .filter(report -> !report.unreachable())
+        .forEach(report -> reachable.put(report.node(), report));
+  }
+
+  /**
+   * Returns the first of the proposals that passes.
+   *
+   * @param owner the node through which the address's clients are connected; empty for a new
+   *     address
+   */
+  Verdict decide(EvaluatedAddress address, Optional<String> owner, List<Proposal> proposals) {
+    if (proposals.isEmpty()) {
+      return Verdict.STAYS;
+    }
+    Map<MoveReason, List<Effect>> refused = new HashMap<>();
+    for (Proposal proposal : proposals) {
+      MoveReason reason = proposal.reason();
+      List<EligibleNode> passed = new ArrayList<>();
+      List<List<Effect>> harms = new ArrayList<>();
+      for (EligibleNode target : proposal.targets()) {
+        if (owner.isEmpty() || reason.harm() == MoveReason.Harm.ANY) {
+          passed.add(target);
+        } else if (isReachable(owner.get()) && isReachable(target.node()) && !target.failsCheck()) {
+          List<Effect> harm = unaccepted(reason, address, owner.get(), target);
+          harms.add(harm);
+          if (harm.isEmpty()) {
+            passed.add(target);
+          }
+        }
+      }
+      if (proposal.due() && !passed.isEmpty()) {
+        return new Verdict(
+            Optional.of(new Proposal(reason, passed, true, proposal.explanation())), refused);
+      }
+      refused.put(
+          reason, harms.stream().min(Comparator.comparingInt(List::size)).orElse(List.of()));
+    }
+    return new Verdict(Optional.empty(), refused);
+  }
+
+  private List<Effect> unaccepted(
+      MoveReason reason, EvaluatedAddress address, String owner, EligibleNode target) {
+    boolean keepsTcp = !side(owner).rings().isEmpty();
+    return effects(address, owner, target).stream()
+        .filter(
+            effect ->
+                reason.harm() == MoveReason.Harm.NONE
+                    || (keepsTcp && effect.kind() == MoveEffects.Kind.TCP))
+        .toList();
+  }
+
+  /**
+   * Returns what the clients of an address notice if it moves from {@code owner} to {@code target}.
+   * They notice nothing while all its pods are starting, because it has no connections then.
+   */
+  List<Effect> effects(EvaluatedAddress address, String owner, EligibleNode target) {
+    if (address.isUsedOnlyBy(withoutClients)) {
+      return List.of();
+    }
+    return MoveEffects.of(
+        address.users().stream().map(AddressUser::service).toList(),
+        MoveEffects.Route.between(
+            side(owner),
+            side(target.node()),
+            address.address().family(),
+            target.links(),
+            address.isSpread()));
+  }
+
+  /** Returns whether the node has a live speaker that the allocator can reach. */
+  boolean isReachable(String node) {
+    return reachable.containsKey(node);
+  }
+
+  private MoveEffects.Side side(String node) {
+    return sides.computeIfAbsent(
+        node,
+        unused -> {
+          Optional<NodeRulesStatus> rules =
+              Optional.ofNullable(reachable.get(node)).flatMap(SpeakerReport::nodeRules);
+          return new MoveEffects.Side(
+              node,
+              DataPlane.of(node, reachable),
+              rules.map(NodeRulesStatus::rings).orElse(List.of()),
+              rules.isEmpty() && isReachable(node)
+                  ? Optional.of(MoveEffects.Side.rulesOff(node))
+                  : Optional.empty());
+        });
+  }
+}
