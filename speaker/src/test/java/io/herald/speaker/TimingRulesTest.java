@@ -105,7 +105,7 @@ class TimingRulesTest {
             .unless("liveness.hello-deadline=max", "node-rules.silent-node-timeout=min"),
         before(
             setting("node-rules.silent-node-timeout")
-                .plus(constant("allocator.spread.SpreadPlanner.LISTING_MARGIN")),
+                .plus(constant("placement.spread.SpreadPlanner.LISTING_MARGIN")),
             constant("datapath.rules.Schema.RULES_LEASE"),
             "The node rules outlast the longest wait for a silent node."),
         notAfter(
@@ -157,8 +157,8 @@ class TimingRulesTest {
     Term report =
         interval.plus(nodeSilence).plus(constant("health.forwarding.ForwardingProber.TIMEOUT"));
     int services =
-        (int) field("allocator.plan.ProbeTargets.CLUSTER_PER_FAMILY", null)
-            + (int) field("allocator.plan.ProbeTargets.LOCAL_PER_NODE", null);
+        (int) field("placement.plan.ProbeTargets.CLUSTER_PER_FAMILY", null)
+            + (int) field("placement.plan.ProbeTargets.LOCAL_PER_NODE", null);
     return check(
         before(
             constant("health.forwarding.OwnVerdict.CLIENT_MARGIN"),
