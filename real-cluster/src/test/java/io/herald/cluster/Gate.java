@@ -13,6 +13,7 @@ import org.junit.platform.suite.api.Suite;
 @SelectClasses({
   UpgradeIT.class,
   ServicesIT.class,
+  ApplicationUpdatesIT.class,
   ManifestsIT.class,
   SecurityIT.class,
   OperatorIT.class,

@@ -182,14 +182,16 @@ class OnePodIT extends TrafficFixture {
 
   @Test
   @Order(3)
-  void fiveServices_followTheirPod_throughEachKindOfReplacement() {
+  void fiveServices_followTheirPod_unlessClientsWouldNotice() {
     start();
     herald.kubectl("delete service " + OnePod.PINNED);
     var addresses = new ArrayList<>(placed);
     addresses.addAll(service("tcp", "ports: [{port: 80}]"));
     addresses.addAll(service("other-port", "ports: [{port: 7}]"));
-    addresses.addAll(service("udp", "ports: [{port: 7, protocol: UDP}]"));
-    addresses.addAll(service("affinity", "ports: [{port: 80}], sessionAffinity: ClientIP"));
+    var plainTcp = List.copyOf(addresses);
+    var sensitive = new ArrayList<>(service("udp", "ports: [{port: 7, protocol: UDP}]"));
+    sensitive.addAll(service("affinity", "ports: [{port: 80}], sessionAffinity: ClientIP"));
+    addresses.addAll(sensitive);
     awaitOwner(addresses, c);
     assertThat(command("explain tcp"))
         .containsPattern(c + " +yes +it is preferred, because all pods are there");
@@ -205,7 +207,11 @@ class OnePodIT extends TrafficFixture {
     replacePod("Recreate", a);
     awaitOwner(addresses, a);
     replacePod("RollingUpdate", b);
-    awaitOwner(addresses, b);
+    awaitOwner(plainTcp, b);
+    Sleep.during(FOLLOWING);
+    assertThat(cluster.answerers().of(sensitive).values())
+        .as("after a rolling update, whose new pod may have clients")
+        .containsOnly(a);
     herald.kubectl("drain " + b + " --ignore-daemonsets --timeout=60s");
     awaitOwner(addresses, application.awaitNode());
   }
@@ -480,8 +486,17 @@ class OnePodIT extends TrafficFixture {
   private void replacePod(String strategy, Node node) {
     var others = workload.nodeNames().stream().filter(name -> !name.equals(node.name())).toList();
     herald.kubectl("cordon " + String.join(" ", others));
-    patchDeployment(
-        "strategy: {type: %s}, template: {metadata: {labels: {round: %1$s}}}".formatted(strategy));
+    // Addresses whose move clients would notice can follow only while the new pod starts.
+    var patch =
+        """
+        spec: {strategy: {type: %s}, template: {
+          metadata: {labels: {round: %1$s}},
+          spec: {containers: [{name: server, readinessProbe: {initialDelaySeconds: 5}}]}}}
+        """;
+    cluster
+        .kubectl("patch", "deployment/one-pod", "-p", patch.formatted(strategy))
+        .orThrow("replacing the pod");
+    herald.kubectl("rollout status deployment/one-pod --timeout=120s");
     herald.kubectl("uncordon " + String.join(" ", others));
   }
 

@@ -113,9 +113,13 @@ public final class Clients implements AutoCloseable {
     }
   }
 
-  /** Each port is new, because a reused one can hang on an old conntrack entry. */
+  /** Returns a new port for a client, because a reused one can hang on an old conntrack entry. */
+  public static InetSocketAddress unusedPort() {
+    return new InetSocketAddress(FIRST_PORT + USED_PORTS.getAndIncrement() % PORTS);
+  }
+
   private Socket socket() {
-    var port = new InetSocketAddress(FIRST_PORT + USED_PORTS.getAndIncrement() % PORTS);
+    var port = unusedPort();
     return host.namespace().call(() -> SocketChannel.open().bind(port).socket());
   }
 

@@ -48,8 +48,12 @@ public record Workload(RealCluster cluster, ClusterApi api) {
 
   /** Reads a manifest from a resource, and fills in the program of the pods' server. */
   public static String withServer(String resource) {
-    return resource(resource)
-        .replace("${SERVER}", Json.write(TextNode.valueOf(resource("server.pl"))));
+    return resource(resource).replace("${SERVER}", server());
+  }
+
+  /** Returns the program of the pods' server as a YAML value. */
+  public static String server() {
+    return Json.write(TextNode.valueOf(resource("server.pl")));
   }
 
   void createServices(List<Target> targets) {

@@ -45,16 +45,24 @@ record RealTroubledCluster(
             new ClusterOptions(nodes, usual.proxy(), images, usual.kubernetes())
                 .withClusterNetwork(clusterNetwork));
     try {
-      cluster.installHerald("overlays/spread");
-      var image = ImageArchive.name(cluster, images.get(0));
-      cluster
-          .kubectl("-n", "herald-system", "set", "image", "daemonset/speaker", "speaker=" + image)
-          .orThrow("using the image " + image);
+      var image = install(cluster, "overlays/spread", images.get(0));
       return new RealTroubledCluster(cluster, image, giveClocks(cluster), true);
     } catch (RuntimeException e) {
       cluster.close();
       throw e;
     }
+  }
+
+  /**
+   * Installs a folder of {@code manifests} with an archive's image, and returns the image's name.
+   */
+  static String install(RealCluster cluster, String folder, Path archive) {
+    cluster.installHerald(folder);
+    var image = ImageArchive.name(cluster, archive);
+    cluster
+        .kubectl("-n", "herald-system", "set", "image", "daemonset/speaker", "speaker=" + image)
+        .orThrow("using the image " + image);
+    return image;
   }
 
   private static Map<String, WrongClocks> giveClocks(RealCluster cluster) {

@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -22,7 +22,7 @@ final class Story {
 
   private final String command;
   private final PrintStream out;
-  private final Map<Trouble, List<Duration>> recoveries = new EnumMap<>(Trouble.class);
+  private final Map<String, List<Duration>> recoveries = new TreeMap<>();
   private final List<Break> breaks = new ArrayList<>();
   private final List<Told> steps = new ArrayList<>();
   private Duration played = Duration.ZERO;
@@ -62,18 +62,19 @@ final class Story {
   }
 
   /** Logs a completed step, and returns the logged line. */
-  String tell(Step step, List<String> nodes, Trial.Outcome outcome, Duration took) {
+  String tell(Run.Played step, Duration took) {
+    var outcome = step.outcome();
     played = played.plus(took);
-    for (var hit : step.hits()) {
-      recoveries.computeIfAbsent(hit.trouble(), key -> new ArrayList<>()).add(outcome.recovery());
+    for (var kind : step.kinds()) {
+      recoveries.computeIfAbsent(kind, key -> new ArrayList<>()).add(outcome.recovery());
     }
     var line =
-        "%d: %s: %s after %s"
+        "%d: %s: %s%s"
             .formatted(
                 step.number(),
-                step.text(nodes),
+                step.text(),
                 outcome.broken().isEmpty() ? "all well" : "BROKEN",
-                seconds(outcome.recovery()));
+                outcome.recovery().isZero() ? "" : " after " + seconds(outcome.recovery()));
     steps.add(new Told(line, outcome));
     say(line);
     outcome.last().stream().limit(1).forEach(wrong -> say("   the last thing wrong: " + wrong));
@@ -134,7 +135,7 @@ final class Story {
         (trouble, all) -> {
           var sorted = all.stream().sorted().toList();
           table.row(
-              trouble.on("a node"),
+              trouble,
               sorted.size(),
               seconds(sorted.get(sorted.size() / 2)),
               seconds(sorted.get(sorted.size() - 1)));

@@ -1,12 +1,12 @@
 package io.herald.cluster.trouble;
 
+import io.herald.cluster.week.Change;
 import io.herald.lab.Checkout;
 import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.Report;
 import io.herald.lab.cli.LabCommand;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
-import io.herald.lab.node.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,6 +42,10 @@ import picocli.CommandLine.Option;
           + " no connection to an application with one pod hangs once its Service answers again;"
           + " and a connection to a spread Service breaks"
           + " only if its own pod or its own node has failed.",
+      "",
+      "With --week, nothing fails. The steps are the changes of an ordinary week, and clients keep"
+          + " arriving during them. A connection may then end only because its pod ends, and a new"
+          + " one may fail only if the node port fails too.",
       "",
       "Leaves a page as target/bench/trouble.md, and the logs of each broken truth beside it."
           + " Exit status 0 when none broke, 1 when one did."
@@ -109,6 +113,17 @@ public final class TroubleCommand implements Callable<Integer> {
   private int nodes;
 
   @Option(
+      names = "--week",
+      description =
+          "make ordinary changes instead of faults; --only then takes: update, recreate, scale,"
+              + " delete-pod, switch-selector, job, port, share, prefer-node, cordon, add-node,"
+              + " update-speakers")
+  private boolean week;
+
+  @Option(names = "--no-node-rules", description = "with --week, install without the node rules")
+  private boolean noNodeRules;
+
+  @Option(
       names = "--limit",
       defaultValue = "90",
       paramLabel = "SECONDS",
@@ -172,8 +187,15 @@ public final class TroubleCommand implements Callable<Integer> {
 
   /** Rejects invalid values before a cluster is started. */
   void validate() {
-    if (minutes < 1 || limit < 1 || nodes < 2) {
-      throw new LabException("--minutes and --limit must be 1 or more, --nodes 2 or more");
+    if (minutes < 1 || limit < 1 || nodes < (week ? 1 : 2)) {
+      throw new LabException(
+          "--minutes and --limit must be 1 or more, --nodes 2 or more, or 1 with --week");
+    }
+    if (noNodeRules && !week) {
+      throw new LabException("--no-node-rules needs --week");
+    }
+    if (week && (place == Place.lab || clusterNetwork)) {
+      throw new LabException("--week cannot be combined with --on lab or --cluster-network");
     }
     if (resets < 0 || resets > 100) {
       throw new LabException("--resets: 0 to 100");
@@ -184,12 +206,21 @@ public final class TroubleCommand implements Callable<Integer> {
     if (image != null && !Files.isRegularFile(image)) {
       throw new LabException("--image: there is no file " + image);
     }
-    for (var name : only) {
-      var trouble = Trouble.named(name);
-      if (!possible().contains(trouble)) {
-        var needed = trouble.needsClusterNetwork() ? "--cluster-network" : "--on cluster";
-        throw new LabException("--only: " + name + " needs " + needed);
-      }
+    only.forEach(week ? this::validateChange : this::validateTrouble);
+  }
+
+  private void validateChange(String name) {
+    if (changes().stream().noneMatch(change -> change.toString().equals(name))) {
+      throw new LabException(
+          "--only: no change " + name + "; there are " + List.of(Change.values()));
+    }
+  }
+
+  private void validateTrouble(String name) {
+    var trouble = Trouble.named(name);
+    if (!possible().contains(trouble)) {
+      var needed = trouble.needsClusterNetwork() ? "--cluster-network" : "--on cluster";
+      throw new LabException("--only: " + name + " needs " + needed);
     }
   }
 
@@ -197,6 +228,8 @@ public final class TroubleCommand implements Callable<Integer> {
   String sameTrouble() {
     return "bin/bench trouble --on %s --nodes %d --limit %d --seed %d"
             .formatted(place, nodes, limit, seed)
+        + (week ? " --week" : "")
+        + (noNodeRules ? " --no-node-rules" : "")
         + (clusterNetwork ? " --cluster-network" : "")
         + (only.isEmpty() ? "" : " --only " + String.join(",", only))
         + (resets == USUAL_RESETS ? "" : " --resets " + resets)
@@ -217,39 +250,34 @@ public final class TroubleCommand implements Callable<Integer> {
   private List<Integer> play(Story story, Stream<Integer> numbers, long end) throws Exception {
     var played = new ArrayList<Integer>();
     var timeline = new ArrayList<String>();
-    try (var cluster = start();
-        var trial = new Trial(cluster, Duration.ofSeconds(limit), "herald:" + RELEASE)) {
-      var names = cluster.nodes().stream().map(Node::name).toList();
-      var outcome = trial.begin();
+    try (var run = start(story)) {
+      var broken = run.begin();
       story.say("the cluster is up");
       for (var next = numbers.iterator();
-          outcome.broken().isEmpty()
-              && next.hasNext()
-              && (played.isEmpty() || System.nanoTime() < end); ) {
+          broken.isEmpty() && next.hasNext() && (played.isEmpty() || System.nanoTime() < end); ) {
         int number = next.next();
-        var step = Step.of(seed, number, nodes, possible(), resets);
         long begun = System.nanoTime();
-        outcome = trial.play(step);
+        var step = run.play(number);
+        broken = step.outcome().broken();
         played.add(number);
-        timeline.add(story.tell(step, names, outcome, Duration.ofNanos(System.nanoTime() - begun)));
+        timeline.add(story.tell(step, Duration.ofNanos(System.nanoTime() - begun)));
         write(story);
-        if (outcome.broken().isEmpty() && outcome.recovery().toSeconds() > limit / SLOW) {
-          keepLogs(cluster, "slow-" + number);
+        if (broken.isEmpty() && step.outcome().recovery().toSeconds() > limit / SLOW) {
+          keepLogs(run, "slow-" + number);
         }
       }
-      if (outcome.broken().isEmpty()) {
+      if (broken.isEmpty()) {
         return List.of();
       }
-      story.broke(new Story.Break(played, timeline, outcome.broken(), Machine.now()));
+      story.broke(new Story.Break(played, timeline, broken, Machine.now()));
       write(story);
-      keepLogs(cluster, played.isEmpty() ? "start" : Story.ranges(played));
+      keepLogs(run, played.isEmpty() ? "start" : Story.ranges(played));
     }
     return played;
   }
 
-  private void keepLogs(TroubledCluster cluster, String name) throws IOException {
-    cluster.keepLogs(
-        Files.createDirectories(Report.folder().resolve("trouble-" + seed + "-" + name)));
+  private void keepLogs(Run run, String name) throws IOException {
+    run.keepLogs(Files.createDirectories(Report.folder().resolve("trouble-" + seed + "-" + name)));
   }
 
   /** Replays more and more of the last steps until an invariant is violated again. */
@@ -271,12 +299,32 @@ public final class TroubleCommand implements Callable<Integer> {
         .toList();
   }
 
-  private TroubledCluster start() throws IOException, InterruptedException {
+  List<Change> changes() {
+    return Stream.of(Change.values())
+        .filter(change -> only.isEmpty() || only.contains(change.toString()))
+        .toList();
+  }
+
+  private Run start(Story story) throws IOException, InterruptedException {
+    return week
+        ? new WeekRun(seed, changes(), nodes, !noNodeRules, image(), story::say)
+        : new FaultRun(
+            startCluster(),
+            Duration.ofSeconds(limit),
+            "herald:" + RELEASE,
+            number -> Step.of(seed, number, nodes, possible(), resets));
+  }
+
+  private Path image() {
+    return image == null ? Checkout.file("cluster-bootstrap/target/herald-image.tar") : image;
+  }
+
+  private TroubledCluster startCluster() throws IOException, InterruptedException {
     if (place == Place.lab) {
       return LabTroubledCluster.start(nodes, clusterNetwork);
     }
     var images = new ArrayList<Path>();
-    images.add(image == null ? Checkout.file("cluster-bootstrap/target/herald-image.tar") : image);
+    images.add(image());
     if (possible().contains(Trouble.EARLIER)) {
       images.add(earlierImage());
     }

@@ -24,7 +24,7 @@ class StoryTest {
     var wrong = List.of("s1 has no address");
     var outcome = new Trial.Outcome(Duration.ofSeconds(91), wrong, wrong, List.of());
 
-    var line = story.tell(step, List.of("a"), outcome, Duration.ofMinutes(2));
+    var line = story.tell(FaultRun.played(step, List.of("a"), outcome), Duration.ofMinutes(2));
     var machine = new Machine("", 2, 0, "", "", 127.6);
     story.broke(new Story.Break(List.of(4), List.of(line), wrong, machine));
 

@@ -1,0 +1,62 @@
+package io.herald.cluster.week;
+
+import io.herald.lab.Lab;
+import io.herald.lab.network.Host;
+import io.herald.lab.network.Sleep;
+import io.herald.lab.node.Node;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Lets clients arrive at every Service while something changes.
+ *
+ * @param nodes the nodes whose node ports are probed
+ * @param nodeRules whether Herald is installed with the node rules
+ */
+public record Observer(
+    Applications applications, Host client, List<Node> nodes, boolean nodeRules) {
+  /** Some clients must be there before the first change. */
+  private static final Duration LEAD = Duration.ofSeconds(2);
+
+  /**
+   * Observes changes until all applications have their pods again.
+   *
+   * @param changes makes the changes, and returns the addresses that it asked Herald to move
+   * @param calm how long clients keep arriving afterwards
+   * @throws io.herald.lab.network.LabException if a Service does not answer beforehand, or a change
+   *     does not complete
+   */
+  public Observation during(Supplier<Set<String>> changes, Duration calm) {
+    var ports = awaitAnswers();
+    try (var history = new EndpointHistory(applications.api());
+        var arrivals = new Arrivals(client, ports, nodes)) {
+      Sleep.during(LEAD);
+      var movedOnRequest = changes.get();
+      applications.awaitSettled();
+      Sleep.during(calm);
+      var visits = arrivals.finish();
+      var lost = new HashSet<>(ports);
+      applications.ports().forEach(lost::remove);
+      return new Observation(
+          nodeRules, visits, arrivals.probes(), history.endpoints(), movedOnRequest, lost);
+    }
+  }
+
+  /** Waits until every port of every Service answers, and returns the ports. */
+  List<ServicePort> awaitAnswers() {
+    var ports = applications.ports();
+    for (var port : ports) {
+      Lab.poll(
+          port + " to answer", Applications.TIMEOUT, () -> Optional.of(port).filter(this::answers));
+    }
+    return ports;
+  }
+
+  private boolean answers(ServicePort port) {
+    return client.namespace().call(() -> Visitor.probe(port, port.address(), port.port()));
+  }
+}

@@ -1,0 +1,40 @@
+package io.herald.cluster.week;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.cluster.week.WeekStep.Action;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class WeekStepTest {
+  private static final List<String> NODES = List.of("a", "b");
+  private static final List<Change> ALL = List.of(Change.values());
+
+  @Test
+  void step_dependsOnlyOnItsSeedAndNumber() {
+    assertThat(WeekStep.of(7, 3, NODES, ALL))
+        .isEqualTo(WeekStep.of(7, 3, NODES, ALL))
+        .isNotEqualTo(WeekStep.of(7, 4, NODES, ALL))
+        .isNotEqualTo(WeekStep.of(8, 3, NODES, ALL));
+  }
+
+  @Test
+  void steps_includeEveryChange_andChangeNothingTwiceAtOnce() {
+    var steps = IntStream.rangeClosed(1, 50).mapToObj(i -> WeekStep.of(1, i, NODES, ALL)).toList();
+
+    assertThat(steps).flatMap(WeekStep::actions).extracting(Action::change).hasSameElementsAs(ALL);
+    assertThat(steps)
+        .allSatisfy(
+            step -> assertThat(step.actions()).extracting(Action::subject).doesNotHaveDuplicates());
+  }
+
+  @Test
+  void onlyAChangeOfTheCluster_isInEveryStep() {
+    for (int i = 1; i <= 10; i++) {
+      assertThat(WeekStep.of(1, i, NODES, List.of(Change.CORDON)).actions())
+          .extracting(Action::change)
+          .containsExactly(Change.CORDON);
+    }
+  }
+}
