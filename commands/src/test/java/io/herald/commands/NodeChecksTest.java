@@ -309,7 +309,7 @@ class NodeChecksTest {
         """);
 
     assertThat(herald("explain", "default/web")).as(out).isEqualTo(1);
-    assertThat(out).contains("is announced", "[WrongTargetPort]", "Fix: set targetPort");
+    assertThat(out).contains("is not announced", "[WrongTargetPort]", "Fix: set targetPort");
     assertThat(herald("check")).as(out).isZero();
     assertThat(out).contains("WARNING Service default/web: spec.ports: its port TCP/80");
   }

@@ -174,7 +174,7 @@ class TimingRulesTest {
             "A node that does not forward is reported before it would count as working."),
         before(
             report.plus(setting("liveness.takeover-delay")),
-            constant("allocator.observation.NetworkGrace.GRACE"),
+            constant("placement.history.NetworkGrace.GRACE"),
             "A node that does not forward loses its addresses while its condition is ignored."),
         before(
             interval.times((int) field("health.forwarding.ProbeHistory.WINDOW", null)),

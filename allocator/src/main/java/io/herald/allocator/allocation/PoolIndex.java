@@ -1,7 +1,7 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.config.AddressPool;
-import io.herald.model.config.PoolRanges;
+import io.herald.model.config.PoolsByAddress;
 import io.herald.model.config.ServiceAllocation;
 import io.herald.model.meta.LabelSelector;
 import io.herald.model.net.IpAddress;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 public final class PoolIndex {
 
   private final Map<String, AddressPool> byName = new HashMap<>();
-  private final PoolRanges ranges;
+  private final PoolsByAddress ranges;
   private final List<AddressPool> autoAssignPools;
   private final List<AddressPool> networkPools;
   private final Map<String, Map<String, String>> namespaceLabels;
@@ -37,7 +37,7 @@ public final class PoolIndex {
     for (AddressPool pool : pools) {
       byName.put(pool.name(), pool);
     }
-    ranges = new PoolRanges(pools);
+    ranges = new PoolsByAddress(pools);
     networkPools = pools.stream().filter(pool -> pool.network().isUsed()).toList();
     autoAssignPools =
         pools.stream()
@@ -136,7 +136,7 @@ public final class PoolIndex {
   List<AddressPool> intersect(AddressPool pool, Service service, Optional<String> requested) {
     Map<AddressPool, List<IpRange>> common = new LinkedHashMap<>();
     for (IpRange range : pool.ranges()) {
-      for (PoolRanges.Part part : ranges.overlapping(range)) {
+      for (PoolsByAddress.Part part : ranges.overlapping(range)) {
         if (mayAllocate(part.pool(), service, requested)) {
           common
               .computeIfAbsent(part.pool(), unused -> new ArrayList<>())

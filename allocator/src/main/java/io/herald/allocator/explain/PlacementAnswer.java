@@ -2,7 +2,7 @@ package io.herald.allocator.explain;
 
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.Configuration;
-import io.herald.model.config.PoolRanges;
+import io.herald.model.config.PoolsByAddress;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
@@ -77,8 +77,9 @@ public record PlacementAnswer(List<Group> groups) {
                 .filter(assignment -> assignment.isOwnedBy(drained))
                 .map(Assignment::address)
                 .toList());
-    PoolRanges pools =
-        new PoolRanges(pass.snapshot().configuration().map(Configuration::pools).orElse(List.of()));
+    PoolsByAddress pools =
+        new PoolsByAddress(
+            pass.snapshot().configuration().map(Configuration::pools).orElse(List.of()));
     Map<Situation, List<String>> groups = new LinkedHashMap<>();
     Placement.bestRanked(input, settings)
         .forEach(

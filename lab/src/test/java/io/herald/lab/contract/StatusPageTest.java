@@ -41,6 +41,7 @@ class StatusPageTest {
             "packets",
             "speaker",
             "allocator",
+            "placement",
             "announcer",
             "bgp",
             "datapath",

@@ -5,7 +5,7 @@ import io.herald.model.api.EventReason;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.Configuration;
 import io.herald.model.config.L2Advertisement;
-import io.herald.model.config.PoolRanges;
+import io.herald.model.config.PoolsByAddress;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
@@ -47,7 +47,7 @@ final class Eligibility {
   private final ClusterSnapshot snapshot;
   private final PlacementInput input;
   private final PlacementSettings settings;
-  private final PoolRanges pools;
+  private final PoolsByAddress pools;
   private final LiveNodes liveNodes;
   private final NodeHealth health;
   private final LostSubnets lostSubnets;
@@ -61,7 +61,7 @@ final class Eligibility {
     this.input = input;
     this.snapshot = input.snapshot();
     this.settings = settings;
-    pools = new PoolRanges(configuration.pools());
+    pools = new PoolsByAddress(configuration.pools());
     SortedMap<String, Speaker> speakers = speakers();
     health = new NodeHealth(snapshot.nodes());
     lostSubnets = new LostSubnets(snapshot.nodes(), speakers.keySet());

@@ -40,7 +40,7 @@ final class MoveGate {
    * @param accepted the proposal that has passed, with only the targets that have passed; empty if
    *     the address stays
    * @param refused for each reason that was refused, what clients would have noticed at its least
-   *     harmful target. The list is empty if the reason only waits, or if a speaker is unreachable
+   *     harmful target. The list is empty if the move was refused for another cause than harm
    */
   record Verdict(Optional<Proposal> accepted, Map<MoveReason, List<Effect>> refused) {
     static final Verdict STAYS = new Verdict(Optional.empty(), Map.of());
@@ -60,8 +60,7 @@ final class MoveGate {
   /**
    * Returns the first of the proposals that passes.
    *
-   * @param owner the node through which the address's clients are connected; empty for a new
-   *     address
+   * @param owner the node through which the address's clients are connected; empty if there is none
    */
   Verdict decide(EvaluatedAddress address, Optional<String> owner, List<Proposal> proposals) {
     if (proposals.isEmpty()) {

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 
 /**
  * Proposes the moves that each {@link MoveReason} wants. A proposal says nothing about clients,
- * because only {@link MoveGate} decides about harm. Proposals are derived from the current input
- * alone, so one that is late lapses with its cause. An instance is valid for one run of {@link
- * Placement}. Not thread-safe.
+ * because only {@link MoveGate} decides about harm. Proposals are not stored: if the cause is gone
+ * by the next pass, so is the proposal. An instance is valid for one run of {@link Placement}. Not
+ * thread-safe.
  */
 final class MoveProposals {
   private final PlacementInput input;
@@ -41,8 +41,7 @@ final class MoveProposals {
   /**
    * Returns the proposals for an address, the most important first.
    *
-   * @param owner the node through which the address's clients are connected; empty for a new
-   *     address
+   * @param owner the node through which the address's clients are connected; empty if there is none
    */
   List<Proposal> of(EvaluatedAddress address, Optional<String> owner) {
     Optional<EligibleNode> preferred = preferredNode(address);
@@ -123,8 +122,8 @@ final class MoveProposals {
 
   /**
    * Proposes a node of the highest rank if the owner may not announce the address, or ranks lower
-   * for another reason than the location of the pods. A retiring owner stays for its existing
-   * clients.
+   * for another reason than the location of the pods. A retiring owner is left to {@link #cordon},
+   * whose move must be harmless.
    */
   private Optional<Proposal> outranked(EvaluatedAddress address, String owner) {
     if (address.eligibleNodes().bestExceptForPods(owner).isPresent()
@@ -150,8 +149,9 @@ final class MoveProposals {
    *
    * <p>The owner can forward traffic to any pod, so the proposal normally waits until a node has
    * had its pods for {@code StablePods.STABILIZATION_TIMEOUT}. An address thus does not follow pods
-   * that restart, or the pods of a node that has just died. It does not wait if the clients are
-   * about to reconnect anyway, because each connection stays on the node that accepted it.
+   * that restart, or the pods of a node that has just died. It does not wait if the pods are
+   * starting or were just replaced, or if the address is not announced. The new connections are
+   * then made through the new owner.
    */
   private Proposal towardsPods(EvaluatedAddress address, EligibleNode owner) {
     PodTimeline pods = input.pods();
@@ -191,7 +191,7 @@ final class MoveProposals {
 
   /**
    * Proposes the nodes of the highest rank if the owner is retiring, or has owned the address ever
-   * since it was cordoned. Nodes that were cordoned at the same time are left out, so that
+   * since it was cordoned. Nodes whose cordon has overlapped with the owner's are left out, so that
    * uncordoning them moves nothing.
    */
   private Optional<Proposal> cordon(EvaluatedAddress address, String owner) {

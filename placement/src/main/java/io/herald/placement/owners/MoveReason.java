@@ -27,8 +27,8 @@ enum MoveReason {
   enum Harm {
     ANY,
     /**
-     * The move may disturb any flow that the node rules cannot keep. If the owner has the node
-     * rules, it must keep the TCP connections.
+     * If the owner has the node rules, the move is refused unless TCP connections survive. All
+     * other harm is accepted.
      */
     UNAVOIDABLE,
     NONE

@@ -26,7 +26,7 @@ import java.util.Set;
  * changes, so that the newer owner wins if two nodes announce the address.
  *
  * <p>An address starts from the node through which its clients are connected. That is the first of
- * these:
+ * the following nodes. The first and the last count only if they could keep the address.
  *
  * <ol>
  *   <li>A node that has taken the address over, and reports a higher epoch than the previous plan
@@ -37,8 +37,7 @@ import java.util.Set;
  * </ol>
  *
  * <p>{@link MoveProposals} then proposes moves, and {@link MoveGate} decides. If several targets
- * pass, the one that owns the fewest addresses becomes the owner. An instance is used for one plan.
- * Not thread-safe.
+ * pass, {@link #leastLoaded} chooses. An instance is used for one plan. Not thread-safe.
  */
 final class Ownership {
 
@@ -50,7 +49,7 @@ final class Ownership {
   /**
    * The gate's verdict about an address.
    *
-   * @param from the node through which the clients are connected; empty for a new address
+   * @param from the node through which the clients are connected; empty if there is none
    * @param claimed whether that node has taken the address over without waiting for the plan
    */
   private record Decided(
@@ -111,8 +110,9 @@ final class Ownership {
   private Decided decide(EvaluatedAddress address) {
     Optional<Assignment> before = previous.assignment(address.address());
     for (Claim claim : claimsAbove(address.address(), before)) {
-      // A takeover stands even against the operator's request. The allocator may not know yet that
-      // the requested node is dead.
+      // The annotation herald.io/preferred-node does not undo a takeover here, because the
+      // allocator may
+      // not know yet that the preferred node is dead.
       if (address.eligibleNodes().bestExceptForPods(claim.node()).isPresent()) {
         Optional<String> from = Optional.of(claim.node());
         return new Decided(
@@ -169,10 +169,9 @@ final class Ownership {
   }
 
   /**
-   * Returns the node that owns the fewest addresses, but avoids cordoned nodes and unreachable
-   * speakers. The node with the fewest is often one that has just died and lost its addresses. A
-   * standby would then take a new address over, and announce it without first checking whether
-   * another host has it.
+   * Returns the node that owns the fewest addresses, first of the same Service and then in total.
+   * Unreachable speakers and cordoned nodes come last. A dead node often owns the fewest, but if it
+   * got a new address, a standby would take that over without checking whether another host has it.
    */
   private EligibleNode leastLoaded(List<EligibleNode> targets, IpAddress address) {
     return Collections.min(
@@ -230,13 +229,13 @@ final class Ownership {
     EvaluatedAddress address = choice.decided().address();
     if (reason == MoveReason.CORDON && address.retiring(from).isEmpty()) {
       event(address, EventReason.NODE_CORDONED, "has moved: " + explanation);
-    } else if (reason == MoveReason.REQUESTED && gate.isReachable(from)) {
+    } else if (reason != MoveReason.OWNER_UNFIT && gate.isReachable(from)) {
       List<Effect> harm = gate.effects(address, from, choice.owner());
       if (!harm.isEmpty()) {
         event(
             address,
             EventReason.MOVE_DISTURBS_CLIENTS,
-            "has moved as requested (%s), and clients can notice that: %s"
+            "has moved (%s), and clients can notice that: %s"
                 .formatted(explanation, MoveEffects.describe(harm)));
       }
     }

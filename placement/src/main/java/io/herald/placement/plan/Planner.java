@@ -99,7 +99,7 @@ public final class Planner {
         UnreachableOwners.keep(placed, input, now.speakers().missing(), settings);
     OwnersWithoutSpeaker corrected =
         OwnersWithoutSpeaker.correct(
-            placed, withUnreachableOwners, input, now.speakers().down(), settings);
+            placed, withUnreachableOwners, input, now.speakers().missingOnLiveNodes(), settings);
     PlacementResult placement = corrected.result();
     stablePods.update(placement.nodesWithLocalPods(), now.nanos());
     for (IpAddress address : input.unserved().keySet()) {

@@ -40,14 +40,15 @@ public record PlannerInput(
    * @param expected the nodes that have a speaker's pod, as far as that is known
    * @param missing the nodes whose speakers are unreachable, or have left without announcing their
    *     shutdown
-   * @param down the last reports of those missing speakers whose nodes are still alive
+   * @param missingOnLiveNodes the last reports of those missing speakers whose nodes are still
+   *     alive
    * @param deadNodes the nodes that the allocator's speaker finds to be down
    */
   public record SpeakerRoster(
       List<SpeakerReport> live,
       Set<String> expected,
       Set<String> missing,
-      List<SpeakerReport> down,
+      List<SpeakerReport> missingOnLiveNodes,
       Set<String> deadNodes) {
 
     /**
@@ -56,7 +57,7 @@ public record PlannerInput(
      */
     Set<String> failedNodes() {
       Set<String> failed = new HashSet<>(missing);
-      down.forEach(report -> failed.remove(report.node()));
+      missingOnLiveNodes.forEach(report -> failed.remove(report.node()));
       failed.addAll(deadNodes);
       return failed;
     }

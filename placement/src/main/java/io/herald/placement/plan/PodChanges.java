@@ -46,10 +46,16 @@ final class PodChanges {
    */
   static final Duration NEW_AFTER_FAILURE_FOR = Duration.ofMinutes(2);
 
-  /** How long a node counts as failed after it was last down, because its kubelet reports later. */
+  /**
+   * How long a node counts as failed after it was last down, because the EndpointSlices show the
+   * loss of its pods only after its kubelet has restarted.
+   */
   static final Duration FAILED_FOR = Duration.ofMinutes(5);
 
-  /** The pods of a Service with more endpoints than this are not tracked, to bound the memory. */
+  /**
+   * The pods of a Service with more endpoints than this are not tracked, to bound the memory. It
+   * counts as having connections from then on.
+   */
   static final int MAX_ENDPOINTS = 32;
 
   /** The state of one Service whose pods have changed recently. */
@@ -61,15 +67,12 @@ final class PodChanges {
     final Map<IpAddress, Long> readyAt = new HashMap<>();
 
     /**
-     * The nodes that had all pods of the Service and had failed, when a pod vanished or was
-     * evicted.
+     * The nodes of the Service's pods, recorded if all of them had failed when a pod vanished or
+     * was evicted.
      */
     final Set<String> failedNodes = new HashSet<>();
 
-    /**
-     * The number of endpoints, apart from those that were starting, when the Service was last
-     * stable.
-     */
+    /** The number of pods that had started when the Service was last stable. */
     int replicas;
 
     long changedAt;
@@ -114,7 +117,11 @@ final class PodChanges {
       Service current = snapshot.services().get(service);
       if (old != null
           && current != null
-          && old.exposure().selector() != current.exposure().selector()) {
+          && old.exposure().selector() != current.exposure().selector()
+          && (count(before) > 0 || rollouts.containsKey(service))) {
+        // A new selector can leave out any pod, even one that is terminating or has survived a
+        // failure.
+        withUnlistedPods.add(service);
         selectorChangedAt.put(service, now);
       }
     }
@@ -133,7 +140,12 @@ final class PodChanges {
                 rollout.starting.isEmpty()
                     && rollout.failedNodes.isEmpty()
                     && now - rollout.changedAt >= NEW_AFTER_FAILURE_FOR.toNanos());
-    rollouts.values().forEach(rollout -> rollout.failedNodes.retainAll(downAt.keySet()));
+    for (Rollout rollout : rollouts.values()) {
+      boolean recovered =
+          rollout.readyAt.values().stream()
+              .anyMatch(at -> now - at >= NEW_AFTER_FAILURE_FOR.toNanos());
+      rollout.failedNodes.removeIf(node -> recovered || !downAt.containsKey(node));
+    }
     // Forget a replacement once the addresses are on the pods' node. If that node failed next, the
     // remembered replacement would move them from its standby back to the failed node.
     for (ServiceKey service :
@@ -167,7 +179,7 @@ final class PodChanges {
     Map<IpAddress, PodState> old = before.podStates();
     Map<IpAddress, PodState> pods = after.podStates();
 
-    // Endpoints that name no node have no addresses here, so any change of them counts too.
+    // If the pods' addresses are unknown, as with hand-written endpoints, any change counts.
     boolean vanished =
         (before.anyServing() && old.isEmpty())
             || old.keySet().stream()
@@ -205,16 +217,14 @@ final class PodChanges {
   PodTimeline timeline(Map<IpAddress, Set<String>> stableNodes, long now) {
     return new PodTimeline(
         stableNodes,
+        changedServices(service -> isStarting(service, now)),
+        changedServices(service -> isReplaced(service, NEW_FOR, now)),
         changedServices(
             service ->
-                endpoints(service).isUnready()
+                isLost(service, now)
                     && hasOnlyStartingUnreadyPods(service)
-                    && !withUnlistedPods.contains(service)),
-        changedServices(service -> isReplaced(service, NEW_FOR, now)),
-        changedServices(service -> isLost(service, now)),
-        selectorChangedAt.keySet().stream()
-            .filter(withUnlistedPods::contains)
-            .collect(Collectors.toSet()),
+                    && isReplaced(service, NEW_AFTER_FAILURE_FOR, now)),
+        Set.copyOf(selectorChangedAt.keySet()),
         unreadySince.keySet().stream()
             .filter(service -> now - unreadySince.get(service) >= UNREADY_TIMEOUT.toNanos())
             .collect(Collectors.toSet()));
@@ -235,18 +245,25 @@ final class PodChanges {
             .allMatch(at -> at != null && now - at < within.toNanos());
   }
 
+  /** Returns whether the Service's old pods have ended, and its new ones have never been ready. */
+  private boolean isStarting(ServiceKey service, long now) {
+    return endpoints(service).isUnready()
+        && hasOnlyStartingUnreadyPods(service)
+        && !withUnlistedPods.contains(service)
+        && (rollouts.get(service).failedNodes.isEmpty() || isLost(service, now));
+  }
+
   /**
-   * Returns whether the Service's old pods were lost with their node, and have just been replaced.
-   * Either the new pods run on that node, as after a reboot, or it is still down. If it is back and
-   * the new pods are elsewhere, the old ones may have survived a brief failure.
+   * Returns whether the Service's old pods were lost with their node. Either the new pods run on
+   * that node, as after a reboot, or it is still down. If it is back and the new pods are
+   * elsewhere, or if the selector has changed, the old ones may have survived a brief failure.
    */
   private boolean isLost(ServiceKey service, long now) {
     Set<String> failed = rollouts.get(service).failedNodes;
     return !failed.isEmpty()
+        && !selectorChangedAt.containsKey(service)
         && (endpoints(service).podNode().filter(failed::contains).isPresent()
-            || failed.stream().allMatch(node -> isDown(node, now)))
-        && hasOnlyStartingUnreadyPods(service)
-        && isReplaced(service, NEW_AFTER_FAILURE_FOR, now);
+            || failed.stream().allMatch(node -> isDown(node, now)));
   }
 
   private boolean isDown(String node, long now) {

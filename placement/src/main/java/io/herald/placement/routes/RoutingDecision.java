@@ -6,7 +6,7 @@ import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpAdvertisement;
 import io.herald.model.config.Configuration;
 import io.herald.model.config.PoolNetwork;
-import io.herald.model.config.PoolRanges;
+import io.herald.model.config.PoolsByAddress;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.routing.Offer;
@@ -51,7 +51,7 @@ public final class RoutingDecision {
   private final ClusterSnapshot snapshot;
   private final PlacementSettings settings;
   private final Routers routers;
-  private final PoolRanges pools;
+  private final PoolsByAddress pools;
   private final List<BgpAdvertisement> advertisements;
   private final AnnouncingNodes announcingNodes;
   private final Map<String, List<BgpAdvertisement>> byPool = new HashMap<>();
@@ -67,7 +67,7 @@ public final class RoutingDecision {
     this.routers = routers;
     this.snapshot = snapshot;
     this.settings = settings;
-    pools = new PoolRanges(configuration.pools());
+    pools = new PoolsByAddress(configuration.pools());
     advertisements = configuration.bgp().advertisements();
     announcingNodes =
         new AnnouncingNodes(snapshot.nodes(), configuration.bgp().peers(), routers, settings);

@@ -220,6 +220,7 @@ class OnePodTest {
     "it has survived,                        1:a1?:c,  61:a1:c 200:a1:c",
     "it has survived and is updated,         1:a1?:c,  61:a1:c 70:a1!+a2:c 72:a2:c",
     "it has survived and is relabelled,      1:a1?:c,  61:a1:c 70:b1:c",
+    "the same while the new pod starts,      1:a1?:c,  61:a1:c 70:b1?:c 80:b1:c",
     "it is relabelled long afterwards,       1:a1?:c,  61:a1:c 400:a1:c 401:a2:c",
     "another node gets it while a is down,   1:a1?:c 50:b1:b, 61:b1:b",
   })
@@ -271,6 +272,25 @@ class OnePodTest {
     site.service(service("s").ingress(VIP).exposure(new Exposure(ports, false, List.of(), 2)), VIP);
 
     play(steps);
+  }
+
+  @Test
+  void terminatingPodThatASelectorLeavesOut_hasNotEnded() {
+    create("no-rules");
+    play("0:a1:a 60:a1!:a");
+    var ports = Map.of(1L, new ServicePort("TCP", 53));
+    site.service(service("s").ingress(VIP).exposure(new Exposure(ports, false, List.of(), 2)), VIP);
+
+    play("61:b1?:a 70:b1:a");
+  }
+
+  @Test
+  void nodeThatStaysDead_doesNotExcuseALaterUpdate() {
+    create("no-rules");
+    play("0:a1:a");
+    site.dies("a").claim(VIP, "c", 2).deadNodes.add("a");
+
+    play("1:a1?:c 60:b1+c1:c 200:b1+c1:c 900:b1!+c1!+b2+b3:c 905:b2+b3:c");
   }
 
   @Test

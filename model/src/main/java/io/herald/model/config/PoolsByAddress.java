@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The ranges of one configuration's pools, indexed by address. */
-public final class PoolRanges {
+public final class PoolsByAddress {
 
   /** One range of a pool. */
   public record Part(IpRange range, AddressPool pool) {}
@@ -17,7 +17,7 @@ public final class PoolRanges {
   private final NavigableMap<IpAddress, Part> byFirstAddress = new TreeMap<>();
 
   /** Indexes the given pools, whose ranges must not overlap. */
-  public PoolRanges(List<AddressPool> pools) {
+  public PoolsByAddress(List<AddressPool> pools) {
     for (AddressPool pool : pools) {
       pool.ranges().forEach(range -> byFirstAddress.put(range.first(), new Part(range, pool)));
     }
