@@ -1,8 +1,10 @@
 package io.herald.placement.owners;
 
+import io.herald.model.plan.Plan;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.owners.MoveEffects.Effect;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Decides whether an address leaves its owner. Every planned move passes {@link #decide}, which
@@ -47,10 +50,12 @@ final class MoveGate {
   }
 
   private final Map<String, SpeakerReport> reachable = new HashMap<>();
+  private final Plan previous;
   private final Set<ServiceKey> withoutClients;
   private final Map<String, MoveEffects.Side> sides = new HashMap<>();
 
   MoveGate(PlacementInput input) {
+    previous = input.previous();
     withoutClients = input.pods().starting();
     input.speakers().stream()
         .filter(report -> !report.unreachable())
@@ -111,14 +116,24 @@ final class MoveGate {
     if (address.isUsedOnlyBy(withoutClients)) {
       return List.of();
     }
-    return MoveEffects.of(
-        address.users().stream().map(AddressUser::service).toList(),
-        MoveEffects.Route.between(
-            side(owner),
-            side(target.node()),
-            address.address().family(),
-            target.links(),
-            address.isSpread()));
+    // Connections that have survived an earlier move still belong to a former owner.
+    Stream<String> formerOwners =
+        previous.assignment(address.address()).stream()
+            .flatMap(planned -> planned.formerOwners().stream())
+            .filter(node -> !node.equals(target.node()) && !side(node).rings().isEmpty());
+    List<Service> services = address.users().stream().map(AddressUser::service).toList();
+    return Stream.concat(Stream.of(owner), formerOwners)
+        .map(
+            from ->
+                MoveEffects.Route.between(
+                    side(from),
+                    side(target.node()),
+                    address.address().family(),
+                    target.links(),
+                    address.isSpread()))
+        .map(route -> MoveEffects.of(services, route))
+        .max(Comparator.comparingInt(List::size))
+        .orElseThrow();
   }
 
   /** Returns whether the node has a live speaker that the allocator can reach. */

@@ -84,6 +84,16 @@ class CordonTest {
   }
 
   @Test
+  void address_waitsUntilTheConnectionsOfAFormerOwnerSurviveToo() {
+    announce(service("web"));
+    site.ring("c", "b");
+    assertThat(ownerAfterCordoning("a")).isEqualTo("b");
+
+    assertThat(ownerAfterCordoning("b")).isEqualTo("b");
+    assertThat(site.ring("c", "a", "b").place().owner(ADDRESS)).isEqualTo("c");
+  }
+
+  @Test
   void unreachableNode_getsNoAddress() {
     announce(service("web"));
     site.unreachableSpeaker("b").unreachableSpeaker("c");
