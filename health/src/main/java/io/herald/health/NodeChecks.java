@@ -235,6 +235,7 @@ public final class NodeChecks {
           .addKeyValue("kubeProxy", next.report().kubeProxy())
           .addKeyValue("servedElsewhere", next.report().servedElsewhere())
           .addKeyValue("silentPaths", next.report().silentPaths())
+          .addKeyValue("unanswered", next.report().unanswered())
           .log("forwarding check changed");
       listener.outcomeChanged(next);
     }

@@ -11,6 +11,7 @@ import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
+import io.herald.model.report.UnansweredPort;
 import io.herald.model.snapshot.NodeFailure;
 import java.util.HashMap;
 import java.util.List;
@@ -93,6 +94,7 @@ final class CheckMapping {
             .setDataPlaneValue(DATA_PLANES.indexOf(report.dataPlane()))
             .addAllFilteredLinks(report.filteredLinks())
             .addAllRefused(report.refused().stream().map(CheckMapping::toProto).toList())
+            .addAllUnanswered(report.unanswered().stream().map(CheckMapping::toProto).toList())
             .addAllSilentPaths(report.silentPaths().stream().map(CheckMapping::toProto).toList());
     new TreeMap<>(report.servedElsewhere())
         .forEach(
@@ -116,7 +118,8 @@ final class CheckMapping {
         report.getSilentPathsList().stream().map(CheckMapping::fromProto).toList(),
         report.getRefusedList().stream().map(CheckMapping::fromProto).toList(),
         numbered(DATA_PLANES, report.getDataPlaneValue(), DataPlane.KUBE_PROXY),
-        report.getFilteredLinksList());
+        report.getFilteredLinksList(),
+        report.getUnansweredList().stream().map(CheckMapping::fromProto).toList());
   }
 
   private static <T> T numbered(List<T> values, int number, T unknown) {
@@ -142,6 +145,26 @@ final class CheckMapping {
         path.getRegression(),
         Optional.of(path.getReference()).filter(node -> !node.isEmpty()),
         families(path.getServedFamiliesList()));
+  }
+
+  private static io.herald.actors.serialization.proto.UnansweredPort toProto(UnansweredPort port) {
+    return io.herald.actors.serialization.proto.UnansweredPort.newBuilder()
+        .setNode(port.node())
+        .setLink(port.link())
+        .setAddress(ProtoMapping.toProto(port.address()))
+        .setPort(port.port())
+        .setReference(port.reference().orElse(""))
+        .build();
+  }
+
+  private static UnansweredPort fromProto(
+      io.herald.actors.serialization.proto.UnansweredPort port) {
+    return new UnansweredPort(
+        port.getNode(),
+        port.getLink(),
+        ProtoMapping.fromProto(port.getAddress()),
+        port.getPort(),
+        Optional.of(port.getReference()).filter(node -> !node.isEmpty()));
   }
 
   private static Set<IpFamily> families(List<Family> families) {

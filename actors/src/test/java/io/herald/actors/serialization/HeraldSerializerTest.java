@@ -35,8 +35,10 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;
+import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.UnansweredPort;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
 import java.io.ByteArrayInputStream;
@@ -132,7 +134,12 @@ class HeraldSerializerTest {
                         new SilentPath(
                             "b", "eth0", V4, true, Optional.of("c"), Set.of(IpFamily.IPV6)),
                         new SilentPath("c", "eth0", V6, false, Optional.empty(), Set.of())),
-                    List.of(new ProbeTarget(V6, 80, Set.of())))),
+                    List.of(new ProbeTarget(V6, 80, Set.of())),
+                    DataPlane.KUBE_PROXY,
+                    List.of("eth1"),
+                    List.of(
+                        new UnansweredPort("b", "eth0", V6, 443, Optional.of("c")),
+                        new UnansweredPort("c", "eth0", V4, 80, Optional.empty())))),
         new SpeakerReport("k8s-node", new MemberId("192.168.1.12:7946#42"), List.of(), false, -5),
         new Claims(List.of(CLAIM.markedInDoubt(true))),
         new Announced(List.of(CLAIM, new Claim(V6, "k8s-node", 2, false))),

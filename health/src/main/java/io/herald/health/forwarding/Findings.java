@@ -7,6 +7,7 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport.Result;
 import io.herald.model.report.SilentPath;
+import io.herald.model.report.UnansweredPort;
 import io.herald.model.state.StateDocument.PodProbe;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,6 +46,12 @@ final class Findings {
    * to recover from a stall.
    */
   private static final Duration SERVICE_SILENCE = Duration.ofSeconds(15);
+
+  /**
+   * How long the probes of a Service that has never answered through its owner must go unanswered
+   * before that is reported. The owner's kube-proxy first gets time to load the Service's rules.
+   */
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(30);
 
   /**
    * How long a node must have answered probes for a Service again before it counts as proof that
@@ -232,6 +239,51 @@ final class Findings {
         .toList();
   }
 
+  /**
+   * Returns the Service ports that have not answered any probe through the owners of their
+   * addresses for {@link #FIRST_ANSWER}. An owner must forward this speaker's other probes
+   * meanwhile, because a firewall may otherwise be dropping all of them.
+   */
+  List<UnansweredPort> unanswered(long now) {
+    return routes()
+        .filter(route -> !route.apiServer() && topology.announces(route.node(), route.address()))
+        .filter(route -> !histories.get(route).wasEverAnswered())
+        .filter(route -> histories.get(route).isSilentFor(FIRST_ANSWER) && forwardsOthers(route))
+        .map(
+            route ->
+                new UnansweredPort(
+                    route.node(),
+                    route.path().link(),
+                    route.address(),
+                    route.port(),
+                    reference(route, now)))
+        .toList();
+  }
+
+  /**
+   * Returns whether a node steadily forwards other probes on the same path as the route {@code
+   * silent}, and thus from the same source address.
+   */
+  private boolean forwardsOthers(ProbeRoute silent) {
+    long since = histories.get(silent).silentSince();
+    return routes()
+        .filter(route -> route.path().equals(silent.path()))
+        .map(histories::get)
+        .anyMatch(history -> history.isSteady() && history.wasForwardedAfter(since));
+  }
+
+  /**
+   * Returns another node through which the port of the route {@code silent} answers. Another port
+   * of a shared address proves nothing, because it belongs to another Service.
+   */
+  private Optional<String> reference(ProbeRoute silent, long now) {
+    long since = histories.get(silent).silentSince();
+    return references(silent.path().ownLink(), silent.address(), since, now)
+        .filter(route -> route.port() == silent.port())
+        .map(ProbeRoute::node)
+        .findFirst();
+  }
+
   private Optional<SilentPath> finding(ProbeRoute route, long now) {
     ProbeHistory history = histories.get(route);
     boolean expected = shouldAnswer(route);
@@ -240,12 +292,7 @@ final class Findings {
     }
     Set<IpFamily> served = expected && route.apiServer() ? servedFamilies(route) : Set.of();
     boolean regression = expected && !served.contains(route.address().family());
-    Optional<String> reference =
-        regression
-            ? references(route.path().ownLink(), route.address(), history.silentSince(), now)
-                .map(ProbeRoute::node)
-                .findFirst()
-            : Optional.empty();
+    Optional<String> reference = regression ? reference(route, now) : Optional.empty();
     return Optional.of(
         new SilentPath(
             route.node(),

@@ -38,6 +38,7 @@ public final class ForwardingCheck {
   private final Findings findings;
   private final ForwardingProber prober;
   private final OwnVerdict verdict;
+  private final UnansweredServices unanswered;
   private Topology topology;
 
   /**
@@ -72,6 +73,7 @@ public final class ForwardingCheck {
     findings = new Findings(topology);
     prober = new ForwardingProber(findings, send, cancel, firstId, now);
     verdict = new OwnVerdict(topology, findings, clientAnswers);
+    unanswered = new UnansweredServices(topology, clientAnswers);
   }
 
   /**
@@ -81,6 +83,7 @@ public final class ForwardingCheck {
    */
   public void update(Topology next, long now) {
     topology = next.withDataPlane(dataPlane);
+    unanswered.update(topology);
     verdict.update(topology, now);
     verdict.conclude(now);
   }
@@ -122,6 +125,7 @@ public final class ForwardingCheck {
     }
     boolean fast = prober.tick(topology, now);
     verdict.conclude(now);
+    unanswered.recordClients();
     return fast ? ForwardingProber.FAST_INTERVAL : NORMAL_TICK;
   }
 
@@ -145,7 +149,8 @@ public final class ForwardingCheck {
         findings.silentPaths(now),
         findings.refused(),
         dataPlane,
-        verdict.filteredLinks());
+        verdict.filteredLinks(),
+        findings.unanswered(now));
   }
 
   /**
@@ -165,11 +170,11 @@ public final class ForwardingCheck {
   }
 
   /**
-   * Returns the faults of this node to which Herald does not react, because no other node is known
-   * to do better.
+   * Returns the faults of this node to which Herald does not react, because a move is not certain
+   * to help.
    */
   public List<Problem> problems(long now) {
-    List<Problem> problems = new ArrayList<>();
+    List<Problem> problems = new ArrayList<>(unanswered.problems());
     if (verdict.isUndecided(now)) {
       problems.add(
           Problem.warning(

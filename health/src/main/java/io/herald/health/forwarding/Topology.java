@@ -12,6 +12,7 @@ import io.herald.model.report.CheckReport;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.UnansweredPort;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -105,9 +106,21 @@ public record Topology(
    * Returns none if that speaker is down, because its report is then outdated.
    */
   Stream<SilentPath> findingsOf(String speaker) {
+    return currentChecks(speaker).flatMap(checks -> checks.silentPaths().stream());
+  }
+
+  /**
+   * Returns the Service ports that have never answered a speaker's probes through their owners.
+   * Returns none if that speaker is down.
+   */
+  Stream<UnansweredPort> unansweredPortsOf(String speaker) {
+    return currentChecks(speaker).flatMap(checks -> checks.unanswered().stream());
+  }
+
+  private Stream<CheckReport> currentChecks(String speaker) {
     return Stream.ofNullable(reports.get(speaker))
         .filter(report -> isUp(speaker))
-        .flatMap(report -> report.checks().silentPaths().stream());
+        .map(SpeakerReport::checks);
   }
 
   /**
@@ -146,7 +159,11 @@ public record Topology(
             .filter(this::probesAnyLink)
             .flatMap(other -> targets().stream().flatMap(target -> routes(other, target)))
             .filter(route -> probes(route.node(), route.path().link(), route.path().family()));
-    return Stream.concat(regular, apiServer().stream().flatMap(this::extraReference))
+    return Stream.of(
+            regular,
+            apiServer().stream().flatMap(this::extraReference),
+            unansweredPortsOf(self).flatMap(this::extraReference))
+        .flatMap(routes -> routes)
         .distinct()
         .toList();
   }
@@ -208,6 +225,23 @@ public record Topology(
         .filter(routes -> !routes.isEmpty())
         .limit(1)
         .flatMap(List::stream);
+  }
+
+  /**
+   * Returns the routes for probing a port that has never answered through its owner through one
+   * other node with a pod of the Service. With {@code externalTrafficPolicy: Local}, this speaker's
+   * usual nodes may include no such node, so it would have nothing to compare the owner with.
+   */
+  private Stream<ProbeRoute> extraReference(UnansweredPort port) {
+    return targets().stream()
+        .filter(target -> target.address().equals(port.address()) && target.port() == port.port())
+        .flatMap(
+            target ->
+                after(self)
+                    .filter(other -> target.nodes().contains(other.node()))
+                    .filter(other -> isUp(other.node()) && !other.node().equals(port.node()))
+                    .flatMap(other -> routes(other, target))
+                    .limit(1));
   }
 
   private Stream<ProbeRoute> routes(SpeakerReport other, ProbeTarget target) {

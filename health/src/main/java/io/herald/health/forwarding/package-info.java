@@ -4,7 +4,8 @@
  *
  * <p>{@link io.herald.health.forwarding.Topology} says which speaker probes which node, {@code
  * ForwardingProber} sends the probes, {@code Findings} interprets their results, and {@code
- * OwnVerdict} decides from the other speakers' findings whether this node fails. {@link
+ * OwnVerdict} decides from the other speakers' findings whether this node fails. {@code
+ * UnansweredServices} reports this node's Services that have never answered. {@link
  * io.herald.health.forwarding.ForwardingCheck} connects them.
  */
 @NullMarked

@@ -23,6 +23,7 @@ import io.herald.model.problem.Problem;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,6 +59,7 @@ final class SimulatedLan {
 
   private static final long STEP = Duration.ofMillis(50).toNanos();
   private static final long REPORT_DELAY = Duration.ofMillis(200).toNanos();
+  private static final long CLIENT_LIFETIME = Duration.ofSeconds(3).toNanos();
   private static final List<IpRange> POOLS =
       List.of(IpRange.parse("192.0.2.200-192.0.2.250"), IpRange.parse("2001:db8::200/120"));
 
@@ -93,6 +95,7 @@ final class SimulatedLan {
     private List<ClientAnswer> clientAnswers() {
       return name.equals("n1")
           ? lastClients.entrySet().stream()
+              .filter(client -> client.getValue() > now - CLIENT_LIFETIME)
               .map(
                   client ->
                       new ClientAnswer("eth0", client.getKey(), Math.min(now, client.getValue())))
@@ -107,6 +110,7 @@ final class SimulatedLan {
       boolean accepted = !refusedWithReset.contains(syn.address());
       network
           .replier(name, via, syn.address())
+          .filter(node -> !deniedPorts.contains(syn.port()))
           .map(node -> new Reply(syn.id(), mac(node), accepted, forwarded, forwarded))
           .ifPresent(reply -> after(delay.applyAsLong(via), () -> replies.add(reply)));
     }
@@ -147,6 +151,7 @@ final class SimulatedLan {
       replies.clear();
       nextTick = now + check.tick(now).toNanos();
       states.forwarding(check.results(now));
+      everReported.addAll(check.problems(now));
       for (SpeakerReport node : states.kubeletsToProbe()) {
         boolean down = kubeletsDown.contains(node.node());
         states.kubelet(node.node(), down ? KubeletResult.STOPPED : KubeletResult.ANSWERS);
@@ -161,6 +166,8 @@ final class SimulatedLan {
   final Set<String> kubeletsDown = new HashSet<>();
   final Set<IpAddress> answeredByKernel = new HashSet<>();
   final Set<IpAddress> refusedWithReset = new HashSet<>();
+  final Set<Integer> deniedPorts = new HashSet<>();
+  final Set<Problem> everReported = new HashSet<>();
   Network network = HEALTHY;
   ToLongFunction<String> delay = via -> 0;
   int sent;
@@ -196,10 +203,11 @@ final class SimulatedLan {
     List<Assignment> assignments = new ArrayList<>();
     for (ProbeTarget service : services) {
       targets.add(service);
+      assignments.removeIf(shared -> shared.address().equals(service.address()));
       assignments.add(
           new Assignment(
               service.address(),
-              new TreeSet<>(),
+              new TreeSet<>(Set.of(new ServiceKey("default", "web"))),
               List.of(new Candidate(owner(service), LinkSelection.ALL)),
               1));
     }

@@ -40,6 +40,9 @@ class NodeFailuresIT {
   /** Less than the 50 s after which Kubernetes notices a silent node by itself. */
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
+  /** A node that began to answer late counts as proof that a Service works only after 90 s. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(150);
+
   private static final String POD =
       """
       apiVersion: v1
@@ -174,6 +177,53 @@ class NodeFailuresIT {
     } finally {
       undo.run();
     }
+  }
+
+  @Test
+  void serviceThatHasNeverAnsweredThroughItsOwner_isReported_andItsAddressStays() {
+    var other = lab.nodes().get(1);
+    var owner = lab.nodes().get(2);
+    cluster.configure(POD.formatted(other));
+    cluster.configure(POD.formatted(owner));
+    var deafPod =
+        Lab.poll(
+            "the pod's address",
+            TIMEOUT,
+            () ->
+                Optional.of(Json.text(pod(owner), "status", "podIP")).filter(ip -> !ip.isEmpty()));
+    var service = NAMED_SERVICE + "  externalTrafficPolicy: Local\n";
+    var undo = NetworkPolicies.denyAll(owner, deafPod);
+    String address;
+    try {
+      cluster.configure(service.formatted("web", owner, "None", Cluster.PORT));
+      address = Lab.poll("an address", TIMEOUT, () -> cluster.ingress("web").stream().findFirst());
+      Lab.poll("the owner", TIMEOUT, () -> lab.announcer(address).filter(owner::equals));
+      cluster.configure(service.formatted("web", "", "None", Cluster.PORT));
+
+      var problem = Lab.poll("NotForwarded", REPORT_TIMEOUT, () -> notForwarded(owner));
+
+      assertThat(Json.text(problem, "subject")).isEqualTo(address);
+      assertThat(Json.text(problem, "message"))
+          .contains("default/web", "through %s, but not through %s,".formatted(other, owner));
+      assertThat(lab.awaitAnnouncer(address, TIMEOUT)).isEqualTo(owner);
+    } finally {
+      undo.run();
+    }
+    Lab.poll(
+        "the problem to end",
+        TIMEOUT,
+        () -> Optional.of(notForwarded(owner)).filter(Optional::isEmpty));
+    cluster.expect().awaitPage(address, Cluster.PORT);
+    assertThat(lab.awaitAnnouncer(address, TIMEOUT)).isEqualTo(owner);
+  }
+
+  private static Optional<JsonNode> notForwarded(Node node) {
+    return Json.read(SpeakerExpectations.ask(node, "/state"))
+        .path("problems")
+        .findParents("code")
+        .stream()
+        .filter(problem -> Json.text(problem, "code").equals("NotForwarded"))
+        .findFirst();
   }
 
   @Test

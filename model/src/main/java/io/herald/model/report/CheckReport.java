@@ -20,6 +20,8 @@ import java.util.Map;
  *     DataPlane#of}, which also detects that kube-proxy is replaced
  * @param filteredLinks the node's interfaces on which its clients get answers, although the other
  *     speakers' probes get none
+ * @param unanswered the Service ports that have never answered this speaker's probes through their
+ *     owners
  */
 public record CheckReport(
     Result result,
@@ -28,7 +30,8 @@ public record CheckReport(
     List<SilentPath> silentPaths,
     List<ProbeTarget> refused,
     DataPlane dataPlane,
-    List<String> filteredLinks) {
+    List<String> filteredLinks,
+    List<UnansweredPort> unanswered) {
 
   public static final CheckReport NONE =
       new CheckReport(Result.NOT_RUN, KubeProxy.UNKNOWN, Map.of(), List.of());
@@ -120,6 +123,27 @@ public record CheckReport(
     silentPaths = List.copyOf(silentPaths);
     refused = List.copyOf(refused);
     filteredLinks = List.copyOf(filteredLinks);
+    unanswered = List.copyOf(unanswered);
+  }
+
+  /** Creates a report without {@linkplain #unanswered unanswered ports}. */
+  public CheckReport(
+      Result result,
+      KubeProxy kubeProxy,
+      Map<IpAddress, String> servedElsewhere,
+      List<SilentPath> silentPaths,
+      List<ProbeTarget> refused,
+      DataPlane dataPlane,
+      List<String> filteredLinks) {
+    this(
+        result,
+        kubeProxy,
+        servedElsewhere,
+        silentPaths,
+        refused,
+        dataPlane,
+        filteredLinks,
+        List.of());
   }
 
   /**
