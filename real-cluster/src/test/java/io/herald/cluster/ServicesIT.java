@@ -5,15 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.probe.ProbeSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests common user operations on Services and pools. */
 @OnCluster
 class ServicesIT {
+  /** A web server with the label {@code app=shop}, given its name, its node and its ports. */
+  private static final String POD =
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: %s, labels: {app: shop}}
+      spec:
+        nodeName: %s
+        terminationGracePeriodSeconds: 1
+        containers:
+        - {name: main, image: "nginx:1.28", ports: [%s], resources: {requests: {cpu: 300m}}}
+      """;
+
   private final TestCluster herald;
 
   ServicesIT(TestCluster herald) {
@@ -66,6 +81,64 @@ class ServicesIT {
         TestCluster.WAIT_TIMEOUT,
         () -> Optional.of(0).filter(none -> herald.cluster().answerers().of(address).isEmpty()));
     assertThat(herald.addresses("local")).as("it stays the Service's").containsExactly(address);
+  }
+
+  /**
+   * A job has the application's labels, but not its named port, so kube-proxy sends it nothing. It
+   * is the only pod that the Service selects while the application's pod restarts.
+   */
+  @Test
+  void localTrafficPolicy_jobWithTheSameLabels_doesNotGetTheAddress() {
+    var appNode = herald.cluster().nodes().get(1);
+    var jobNode = herald.cluster().nodes().get(2);
+    var app = POD.formatted("app", appNode, "{name: http, containerPort: 80}");
+    herald.pool("192.168.1.210-192.168.1.219");
+    herald.apply(app);
+    herald.apply(
+        TestCluster.balanced("shop", "shop", "externalTrafficPolicy: Local")
+            .replace("port: 80", "port: 80, targetPort: http"));
+    var address = herald.awaitAddress("shop");
+    herald.awaitPage(address);
+    int nodePort = Integer.parseInt(herald.kubectl("get service shop -o jsonpath={..nodePort}"));
+    herald.apply(POD.formatted("job", jobNode, ""));
+    awaitReadyEndpoints("app", "job");
+
+    herald.kubectl("delete pod app");
+    awaitReadyEndpoints("job");
+    var atNodePort = firstPage(appNode.host().addresses().ipv4(), nodePort);
+    var atAddress = firstPage(address, 80);
+    herald.apply(app);
+
+    var delay = Duration.ofNanos(atAddress.join() - atNodePort.join());
+    Figures.print("beside a job, the address answers after the node port", Figures.seconds(delay));
+    assertThat(herald.awaitAnnouncer(address)).isEqualTo(appNode);
+    assertThat(readyEndpoints()).as("the job still runs").containsExactly("app", "job");
+  }
+
+  /** Waits in the background for a page from the pod "app", and returns when it arrived. */
+  private CompletableFuture<Long> firstPage(String address, int port) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          assertThat(herald.awaitPage(address, port)).isEqualTo("app");
+          return System.nanoTime();
+        },
+        task -> new Thread(task).start());
+  }
+
+  private void awaitReadyEndpoints(String... pods) {
+    TestCluster.poll(
+        "the ready endpoints to be " + List.of(pods),
+        () -> Optional.of(readyEndpoints()).filter(List.of(pods)::equals));
+  }
+
+  private List<String> readyEndpoints() {
+    return herald.api().list("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices").stream()
+        .filter(slice -> Json.text(slice, "metadata", "name").startsWith("shop-"))
+        .flatMap(slice -> slice.findParents("targetRef").stream())
+        .filter(endpoint -> Json.at(endpoint, "conditions", "ready").asBoolean())
+        .map(endpoint -> Json.text(endpoint, "targetRef", "name"))
+        .sorted()
+        .toList();
   }
 
   /** The pods move to other nodes, and the address moves with them, while a client uses it. */
