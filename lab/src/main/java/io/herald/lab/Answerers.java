@@ -1,14 +1,19 @@
 package io.herald.lab;
 
+import io.herald.lab.network.Addresses;
 import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;
+import io.herald.lab.probe.Claim;
 import io.herald.lab.probe.Client;
+import io.herald.lab.probe.RollCall;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the nodes that answer for the load balancer's addresses, as seen by the client.
@@ -63,6 +68,34 @@ public final class Answerers {
               }
             });
     return answering;
+  }
+
+  /**
+   * Returns the addresses that several nodes claim during a period, each with those nodes. The
+   * queries come from the client's observer, so no neighbor cache learns from the answers. A
+   * speaker that answers on behalf of another node names that node, and so is not counted.
+   *
+   * @param period how long to repeat the queries; each address is queried at least once
+   */
+  public Map<String, Set<Node>> contested(Collection<String> addresses, Duration period) {
+    long since = System.nanoTime();
+    do {
+      client.hold(new RollCall(addresses, "", 0));
+    } while (System.nanoTime() - since < period.toNanos());
+    var claims = client.firstClaims(since).stream().collect(Collectors.groupingBy(Claim::address));
+    var contested = new LinkedHashMap<String, Set<Node>>();
+    for (var address : addresses) {
+      var macs = claims.getOrDefault(Addresses.text(Addresses.parse(address)), List.of());
+      if (macs.size() > 1) {
+        contested.put(
+            address,
+            macs.stream()
+                .flatMap(claim -> withMac(claim.mac()).stream())
+                .collect(Collectors.toSet()));
+      }
+    }
+    contested.values().removeIf(claimants -> claimants.size() < 2);
+    return contested;
   }
 
   private Optional<Node> withMac(String mac) {

@@ -251,6 +251,11 @@ public final class Lab implements Rig, AutoCloseable {
     return lan.host(HostNames.CLIENT);
   }
 
+  /** Whether the lab was started with a {@link #client}. */
+  public boolean hasClient() {
+    return client != null;
+  }
+
   /** The client and its stopwatch. */
   public Client client() {
     if (client == null) {

@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ public final class Machine implements NodeSoftware {
   private final Path programs;
   private ProxyMode proxy;
   private final Daemon machine;
+  private final Set<String> killedContainers = ConcurrentHashMap.newKeySet();
   private final List<String> installed =
       new CopyOnWriteArrayList<>(List.of(CONTAINERD, KUBELET, KUBE_PROXY));
 
@@ -68,6 +71,16 @@ public final class Machine implements NodeSoftware {
             programs.toString());
     machine = node.daemon("machine", command, Map.of());
     node.onBoot(() -> ControlGroups.remove(disk));
+    node.onPowerOff(this::recordAllAsKilled);
+  }
+
+  /** Returns the IDs of the containers that were killed on purpose, alone or with their node. */
+  public Set<String> killedContainers() {
+    return Set.copyOf(killedContainers);
+  }
+
+  private void recordAllAsKilled() {
+    killedContainers.addAll(ControlGroups.containers(disk));
   }
 
   public synchronized void useProxy(ProxyMode mode) {
@@ -80,6 +93,7 @@ public final class Machine implements NodeSoftware {
   public void stopAll() {
     // Killing the first process ends its PID namespace, and therefore every container.
     machine.kill();
+    recordAllAsKilled();
     removeProxyRules();
   }
 
@@ -250,7 +264,9 @@ public final class Machine implements NodeSoftware {
    * @return the time of the kill, as {@link System#nanoTime()}
    */
   public long killSpeaker() {
-    speaker().destroyForcibly();
+    var speaker = speaker();
+    ControlGroups.containerOf(speaker).ifPresent(killedContainers::add);
+    speaker.destroyForcibly();
     return System.nanoTime();
   }
 

@@ -112,11 +112,11 @@ class ApiWritesIT {
     Figures.print("writes take 3.0 s, a Local Service's pod moves", losses(slow));
 
     // An address that fails to move loses every request after the old pod has terminated.
-    TimeBounds.check(
-        () ->
-            assertThat(slow.lost())
-                .as("%s", slow)
-                .isLessThan(usual.lost() + 4 * REQUESTS_PER_SECOND));
+    TimeBounds.assertBelow(
+        "additional lost requests: " + slow,
+        slow.lost() - usual.lost(),
+        4 * REQUESTS_PER_SECOND,
+        7 * REQUESTS_PER_SECOND);
     assertThat(herald.awaitAnnouncer(address)).isEqualTo(nodes.get(0));
   }
 

@@ -34,6 +34,8 @@ class FailuresIT {
   /** The target is 2 s. Kubernetes itself marks a dead node's pods not ready after 50 s. */
   private static final Duration USERS_BOUND = Duration.ofSeconds(25);
 
+  private static final Duration BUSY_USERS_BOUND = Duration.ofSeconds(40);
+
   private final TestCluster herald;
 
   FailuresIT(TestCluster herald) {
@@ -71,8 +73,7 @@ class FailuresIT {
     try (var held = HeldConnections.open(herald.cluster().clientHost(), ADDRESS, 80)) {
       herald.kubectl("-n herald-system delete secret herald-speakers --ignore-not-found");
       var result = answersWhile(herald::replaceSpeakers);
-      TimeBounds.check(
-          () -> assertThat(result.longestGapMillis()).as("%s", result).isLessThan(OUTAGE_MILLIS));
+      TimeBounds.assertOutageBelow(result.longestGapMillis(), OUTAGE_MILLIS, result);
       assertThat(held.cut()).as("connections cut").isZero();
     }
     assertThat(herald.awaitAnnouncer(ADDRESS)).isEqualTo(owner);
@@ -100,7 +101,7 @@ class FailuresIT {
               owner.host().isolate();
               awaitAnotherThan(owner);
             });
-    TimeBounds.check(() -> assertThat(result.longestGapMillis()).isLessThan(OUTAGE_MILLIS));
+    TimeBounds.assertOutageBelow(result.longestGapMillis(), OUTAGE_MILLIS, result);
     var next = herald.awaitAnnouncer(ADDRESS);
 
     owner.host().join();
@@ -145,7 +146,11 @@ class FailuresIT {
 
       var withdrawal = awaitReadiness(node, "False", node.powerOff());
       System.out.println("a node without a speaker: pod marked after power-off in " + withdrawal);
-      TimeBounds.check(() -> assertThat(withdrawal).isLessThan(USERS_BOUND));
+      TimeBounds.assertBelow(
+          "seconds for which the dead node's pod got requests",
+          withdrawal.toSeconds(),
+          USERS_BOUND.toSeconds(),
+          BUSY_USERS_BOUND.toSeconds());
       ServiceUsers.awaitNoLoss(herald.cluster().client(), ADDRESS, 80, TestCluster.WAIT_TIMEOUT);
     } finally {
       herald.kubectl("taint node " + node + " dedicated-");
@@ -209,13 +214,13 @@ class FailuresIT {
               owner.powerOff();
               awaitAnotherThan(owner);
             });
-    TimeBounds.check(() -> assertThat(result.longestGapMillis()).isLessThan(OUTAGE_MILLIS));
+    TimeBounds.assertOutageBelow(result.longestGapMillis(), OUTAGE_MILLIS, result);
     ServiceUsers.awaitNoLoss(client, ADDRESS, 80, TestCluster.WAIT_TIMEOUT);
-    TimeBounds.check(
-        () ->
-            assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                .as("until no request met the dead node's pod")
-                .isLessThan(USERS_BOUND));
+    TimeBounds.assertBelow(
+        "seconds until no request met the dead node's pod",
+        (System.nanoTime() - begun) / 1e9,
+        USERS_BOUND.toSeconds(),
+        BUSY_USERS_BOUND.toSeconds());
     herald.kubectl("delete node " + owner);
     herald.cluster().readdress(owner, herald.cluster().addresses().node(50));
     owner.powerOn();
@@ -253,8 +258,7 @@ class FailuresIT {
       // The kubelet refreshes the token of a running container when the kubelet starts.
       cluster.nodes().forEach(node -> cluster.machine(node).restart("kubelet"));
     }
-    TimeBounds.check(
-        () -> assertThat(result.longestGapMillis()).as("%s", result).isLessThan(OUTAGE_MILLIS));
+    TimeBounds.assertOutageBelow(result.longestGapMillis(), OUTAGE_MILLIS, result);
     assertThat(herald.awaitAnnouncer(ADDRESS)).isEqualTo(owner);
     herald.service("later", "web");
     assertThat(herald.awaitPage(herald.awaitAddress("later"))).startsWith("web-");

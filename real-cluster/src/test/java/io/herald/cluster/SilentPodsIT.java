@@ -35,8 +35,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SilentPodsIT extends TrafficFixture {
 
-  /** Without skipping, a third of the requests fail. The limit leaves room for a busy machine. */
+  /** Without skipping, a third of the requests fail, which is about 400. */
   private static final int MAX_LOST = 120;
+
+  /** The share of the requests that may fail on a busy machine. */
+  private static final double MAX_LOST_SHARE = 0.25;
 
   SilentPodsIT(TestCluster herald, @TempDir Path folder) {
     super(herald, folder);
@@ -234,10 +237,10 @@ class SilentPodsIT extends TrafficFixture {
             "the tunnel of %s is down, for %s".formatted(node, measured.get(i)),
             "%d of %d requests failed".formatted(results.get(i).lost(), results.get(i).sent()));
       }
-      TimeBounds.check(
-          () ->
-              assertThat(results)
-                  .allSatisfy(result -> assertThat(result.lost()).isLessThan(MAX_LOST)));
+      for (var result : results) {
+        TimeBounds.assertBelow(
+            "lost requests: " + result, result.lost(), MAX_LOST, result.sent() * MAX_LOST_SHARE);
+      }
     } finally {
       repair.run();
     }

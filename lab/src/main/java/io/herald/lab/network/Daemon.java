@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class Daemon {
   private final Path log;
   private @Nullable Process process;
   private boolean exitAccountedFor;
+  private BooleanSupplier namespaceWasKilled = () -> false;
   private final List<Integer> unaskedExits = new ArrayList<>();
 
   /**
@@ -72,7 +74,10 @@ public final class Daemon {
     exitAccountedFor = false;
     try {
       Files.createDirectories(log.getParent());
-      var builder = new ProcessBuilder(where.get().inside(command));
+      var namespace = where.get();
+      int earlierKills = namespace.kills();
+      namespaceWasKilled = () -> namespace.kills() > earlierKills;
+      var builder = new ProcessBuilder(namespace.inside(command));
       builder.environment().putAll(environment);
       process =
           builder
@@ -85,7 +90,7 @@ public final class Daemon {
     }
   }
 
-  /** Returns the statuses with which the daemon has exited by itself since the last call. */
+  /** Returns the statuses of the exits since the last call that the lab has not caused. */
   public synchronized List<Integer> takeUnaskedExits() {
     recordExit();
     var taken = List.copyOf(unaskedExits);
@@ -94,12 +99,11 @@ public final class Daemon {
   }
 
   private void recordExit() {
-    if (process != null
-        && !process.isAlive()
-        && !exitAccountedFor
-        && process.exitValue() != KILLED) {
+    if (process != null && !process.isAlive() && !exitAccountedFor) {
       exitAccountedFor = true;
-      unaskedExits.add(process.exitValue());
+      if (process.exitValue() != KILLED || !namespaceWasKilled.getAsBoolean()) {
+        unaskedExits.add(process.exitValue());
+      }
     }
   }
 
@@ -128,6 +132,7 @@ public final class Daemon {
    */
   public synchronized long kill() {
     var victim = running();
+    exitAccountedFor = true;
     victim.destroyForcibly();
     long at = System.nanoTime();
     await(victim, Duration.ofSeconds(5));

@@ -247,6 +247,13 @@ public final class Lan {
     lan.run("nft", "delete", "table", "bridge", "partition");
   }
 
+  /** Whether the switch has rules that may drop frames, such as those of a partition. */
+  public boolean filtersFrames() {
+    return !lan.run("nft", "list", "tables", "bridge")
+        .orThrow("listing the switch's rules")
+        .isBlank();
+  }
+
   private static String ports(Collection<Host> hosts) {
     return hosts.stream()
         .flatMap(host -> host.ports().stream())

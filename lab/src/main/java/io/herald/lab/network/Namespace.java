@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A network namespace that this lab created, and the only way to operate in it. Instances come from
@@ -23,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 public final class Namespace {
   private final Namespaces guard;
   private final String name;
+  private final AtomicInteger kills = new AtomicInteger();
 
   Namespace(Namespaces guard, String name) {
     this.guard = guard;
@@ -125,7 +127,13 @@ public final class Namespace {
 
   /** Sends SIGKILL to every process of the namespace until none is left. */
   public void kill() {
+    kills.incrementAndGet();
     NamespaceProcesses.kill(guard.check(name));
+  }
+
+  /** Returns how often {@link #kill} has been called. */
+  int kills() {
+    return kills.get();
   }
 
   /** Sends SIGSTOP to every process in the namespace. */

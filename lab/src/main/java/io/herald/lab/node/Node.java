@@ -98,7 +98,7 @@ public final class Node {
   }
 
   /** Registers a hook that runs after each power-off. */
-  void onPowerOff(Runnable hook) {
+  public void onPowerOff(Runnable hook) {
     powerOffHooks.add(hook);
   }
 

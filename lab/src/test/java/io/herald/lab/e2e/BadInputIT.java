@@ -56,8 +56,8 @@ class BadInputIT {
 
   @AfterEach
   void andWorksStill() {
-    TimeBounds.check(
-        () -> assertThat(questions.stop().longestGapMillis()).isLessThan(QUIET_GAP_MILLIS));
+    TimeBounds.assertOutageBelow(
+        questions.stop().longestGapMillis(), QUIET_GAP_MILLIS, questions.stop());
     var answers = cluster.client().answers(address, since);
     assertThat(answers.answerers()).as("%s", answers).isEqualTo(1);
     assertThat(cluster.ingress(STEADY)).containsExactly(address);

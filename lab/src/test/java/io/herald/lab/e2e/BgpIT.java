@@ -269,11 +269,7 @@ class BgpIT {
     var probe = lab.client().start(ProbeSpec.tcp(address, Cluster.PORT));
     long off = lab.powerOff(victim);
     long gone = routed.awaitNextHops(routed.frr(), address, nodes.subList(0, 2), WAIT_TIMEOUT);
-    TimeBounds.check(
-        () ->
-            assertThat((gone - off) / 1e6)
-                .as("ms until the route is gone")
-                .isLessThan(POWER_OFF_BOUND));
+    TimeBounds.assertOutageBelow((gone - off) / 1e6, POWER_OFF_BOUND, "until the route is gone");
     probe.stop();
     await(nodes.subList(0, 2), routed.bird());
     lab.powerOn(victim);

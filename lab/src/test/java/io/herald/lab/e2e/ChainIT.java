@@ -151,8 +151,8 @@ class ChainIT {
         cluster.lab().controlPlane().start();
       }
       cluster.serve("meanwhile");
-      TimeBounds.check(
-          () -> assertThat(questions.stop().longestGapMillis()).isLessThan(QUIET_GAP_MILLIS));
+      TimeBounds.assertOutageBelow(
+          questions.stop().longestGapMillis(), QUIET_GAP_MILLIS, questions.stop());
     }
     var answers = cluster.client().answers(address, since);
     assertThat(answers.moves()).as("%s", answers).isZero();

@@ -23,6 +23,8 @@ final class Failover {
    */
   private static final Duration RUN_UP = Duration.ofMillis(300);
 
+  static final int REQUESTS_PER_SECOND = 50;
+
   private final Cluster cluster;
   private final String address;
   private final Node owner;
@@ -37,7 +39,10 @@ final class Failover {
     // An address can be announced before kube-proxy has its rules.
     cluster.expect().awaitPage(address, Cluster.PORT);
     questions = cluster.client().start(ProbeSpec.neighbor(address));
-    requests = cluster.client().start(ProbeSpec.tcp(address, Cluster.PORT).every(20));
+    requests =
+        cluster
+            .client()
+            .start(ProbeSpec.tcp(address, Cluster.PORT).every(1000.0 / REQUESTS_PER_SECOND));
     cluster.client().whoHas(address, RUN_UP);
   }
 
@@ -84,11 +89,8 @@ final class Failover {
    */
   ProbeResult assertOutageBelow(Duration bound) {
     var result = stop();
-    TimeBounds.check(
-        () ->
-            assertThat(result.longestGapMillis())
-                .as("milliseconds without an answer: %s, %s", result, answers())
-                .isLessThan(bound.toMillis()));
+    TimeBounds.assertOutageBelow(
+        result.longestGapMillis(), bound.toMillis(), result + ", " + answers());
     return result;
   }
 
@@ -100,8 +102,7 @@ final class Failover {
     double gap = assertOutageBelow(bound).longestGapMillis();
     var report = PowerOffReport.of(answers(), gap, owner.host().addresses().mac(), off);
     System.out.println(address + ": " + report);
-    TimeBounds.check(
-        () -> assertThat(report.outageMillis()).as("%s", answers()).isLessThan(bound.toMillis()));
+    TimeBounds.assertOutageBelow(report.outageMillis(), bound.toMillis(), answers());
   }
 
   /** The result of the requests, which a client with a warm neighbor cache sent. */

@@ -101,6 +101,12 @@ class FailoverIT {
     }
 
     var requests = failover.requests();
+    // The takeover and a stalled machine lose runs of requests, whereas a dead pod loses single
+    // ones.
+    double silentSeconds = requests.gaps().stream().mapToDouble(gap -> gap.millis() / 1000).sum();
+    assertThat(requests.lost() - silentSeconds * Failover.REQUESTS_PER_SECOND)
+        .as("requests lost while others were answered: %s", requests)
+        .isLessThan(Failover.REQUESTS_PER_SECOND / 2.0);
     TimeBounds.check(
         () ->
             assertThat(requests.lastLost())
@@ -278,10 +284,10 @@ class FailoverIT {
       cluster.assertOneAnswerer(address(service));
       answers = cluster.client().answers(address(service), since);
     }
-    TimeBounds.check(
-        () ->
-            assertThat(answers.doubleAnsweredMillis())
-                .as("milliseconds with two answerers: %s", answers)
-                .isLessThan(TWO_ANSWERERS_BOUND.toMillis()));
+    TimeBounds.assertBelow(
+        "milliseconds with two answerers: " + answers,
+        answers.doubleAnsweredMillis(),
+        TWO_ANSWERERS_BOUND.toMillis(),
+        TWO_ANSWERERS_BOUND.multipliedBy(4).toMillis());
   }
 }

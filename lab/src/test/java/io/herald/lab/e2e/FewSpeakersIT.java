@@ -21,8 +21,10 @@ class FewSpeakersIT {
     try (var cluster = FewSpeakers.start(2, 6)) {
       var others = cluster.others();
       cluster.raiseFalseAlarms(others.get(0), others.get(1));
-      TimeBounds.check(() -> assertThat(cluster.cutOffBriefly(others.get(2))).isLessThan(BOUND));
-      TimeBounds.check(() -> assertThat(cluster.powerOff(others.get(3))).isLessThan(BOUND));
+      var afterCut = cluster.cutOffBriefly(others.get(2));
+      var afterPowerOff = cluster.powerOff(others.get(3));
+      TimeBounds.check(() -> assertThat(afterCut).isLessThan(BOUND));
+      TimeBounds.check(() -> assertThat(afterPowerOff).isLessThan(BOUND));
       assertThat(cluster.marked())
           .containsExactlyInAnyOrder(others.get(2).name(), others.get(3).name());
     }

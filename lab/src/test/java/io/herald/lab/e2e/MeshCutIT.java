@@ -97,8 +97,8 @@ class MeshCutIT {
     lab.lan().blockTcp(PORT, List.of(allocator.host()), others.stream().map(Node::host).toList());
     try {
       others.forEach(node -> cluster.expect().awaitMembersSeenFrom(node, others.size()));
-      TimeBounds.check(
-          () -> assertThat(questions.stop().longestGapMillis()).isLessThan(DEATH_BOUND.toMillis()));
+      TimeBounds.assertOutageBelow(
+          questions.stop().longestGapMillis(), DEATH_BOUND.toMillis(), questions.stop());
       assertThat(workload.speakerLogs())
           .allSatisfy(log -> assertThat(log).content().doesNotContain("heartbeat interval"));
 

@@ -146,6 +146,6 @@ class PartitionsIT {
     lab.speaker(restarted).start();
     var questions = cluster.client().start(ProbeSpec.neighbor(address).every(200));
     new SpeakerExpectations(survivors, lab.clientHost(), REMOVAL_TIMEOUT).awaitReady();
-    TimeBounds.check(() -> assertThat(questions.stop().longestGapMillis()).isLessThan(3000));
+    TimeBounds.assertOutageBelow(questions.stop().longestGapMillis(), 3000, questions.stop());
   }
 }

@@ -26,6 +26,9 @@ class PlannedMoveIT {
   /** No failure has to be detected, but a busy build machine can cause delays. */
   private static final Duration BOUND = Duration.ofSeconds(1);
 
+  /** The captured frames show only roughly which connections were open during a move. */
+  private static final int MAX_ERRORS = 5;
+
   private static final String PREFERRED = "example.com/edge";
   private static final String RETIRING = "herald.io/retiring";
   private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -164,11 +167,14 @@ class PlannedMoveIT {
     move.assertOutageBelow(BOUND);
     assertThat(move.answers().moves()).as("%s", move.answers()).isGreaterThanOrEqualTo(moves);
     // On a busy machine, requests time out, and the answers of both nodes alternate in a hand-over.
+    var requests = move.requests();
+    TimeBounds.assertBelow(
+        "lost requests: " + requests, requests.lostForNoMove(), 1, requests.sent() / 2.0);
+    assertThat(requests.failures().values().stream().mapToInt(Integer::intValue).sum())
+        .as("requests that were refused or reset, which no delay explains: %s", requests)
+        .isLessThan(requests.cut() + MAX_ERRORS);
     TimeBounds.check(
-        () -> {
-          assertThat(move.requests().lostForNoMove()).as("%s", move.requests()).isZero();
-          assertThat(move.answers().moves()).as("%s", move.answers()).isEqualTo(moves);
-        });
+        () -> assertThat(move.answers().moves()).as("%s", move.answers()).isEqualTo(moves));
   }
 
   private Set<Node> nodesWithPods() {

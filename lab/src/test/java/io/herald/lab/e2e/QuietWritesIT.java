@@ -51,7 +51,8 @@ class QuietWritesIT {
         .atMost(Cluster.WAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(statusWrites("quiet")).isEqualTo(writes));
     // A slow announcement makes the condition Announced false for a moment, which adds two writes.
-    TimeBounds.check(() -> assertThat(writes).isEqualTo(1));
+    assertThat(writes).isPositive();
+    TimeBounds.assertBelow("writes of the status", writes, 2, 6);
     assertThat(cluster.ingress("quiet")).containsExactly(address);
     assertThat(service("quiet").at("/status/loadBalancer/ingress/0/ipMode").asText())
         .isEqualTo("VIP");

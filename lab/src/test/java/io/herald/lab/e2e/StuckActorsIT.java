@@ -65,7 +65,7 @@ class StuckActorsIT {
       lab.speaker(stuck).kill();
       lab.speaker(stuck).start();
       cluster.assertOneAnswerer(cluster.serveNew("new"));
-      TimeBounds.check(() -> assertThat(questions.stop().longestGapMillis()).isLessThan(3000));
+      TimeBounds.assertOutageBelow(questions.stop().longestGapMillis(), 3000, questions.stop());
     }
   }
 

@@ -18,6 +18,8 @@ class TwoNodesIT {
   /** The target is 2 s. Kubernetes itself marks a dead node's pods not ready after 50 s. */
   private static final Duration USERS_BOUND = Duration.ofSeconds(25);
 
+  private static final Duration BUSY_USERS_BOUND = Duration.ofSeconds(40);
+
   /** The cases share one test, because starting a lab takes longer than running them. */
   @Test
   @Tag("timed")
@@ -54,11 +56,11 @@ class TwoNodesIT {
     assertThat(failover.awaitNewOwner()).isEqualTo(survivor);
     failover.assertOutageBelow(FailoverIT.POWER_OFF_BOUND, off);
     ServiceUsers.awaitNoLoss(cluster.client(), mine, Cluster.PORT, Cluster.WAIT_TIMEOUT);
-    TimeBounds.check(
-        () ->
-            assertThat(Duration.ofNanos(System.nanoTime() - off))
-                .as("until no request met the dead node's pod")
-                .isLessThan(USERS_BOUND));
+    TimeBounds.assertBelow(
+        "seconds until no request met the dead node's pod",
+        (System.nanoTime() - off) / 1e9,
+        USERS_BOUND.toSeconds(),
+        BUSY_USERS_BOUND.toSeconds());
     cluster.serveNew("after-" + victimName);
     assertThat(cluster.lab().speaker(survivor).pid()).isEqualTo(pid);
 

@@ -100,7 +100,7 @@ class UnfitNodeIT {
               .orElseThrow();
       long millis = Duration.ofNanos(first - lost).toMillis();
       System.out.printf("%s: another node after %d ms%n", command, millis);
-      TimeBounds.check(() -> assertThat(millis).isLessThan(FailoverIT.POWER_OFF_BOUND.toMillis()));
+      TimeBounds.assertOutageBelow(millis, FailoverIT.POWER_OFF_BOUND.toMillis(), command);
 
       run(owner.host(), RESTORE);
       cluster.expect().awaitMembers(lab.nodes().size());

@@ -16,14 +16,17 @@ public final class AddressOwners {
 
   private final Map<String, Owner> services = new HashMap<>();
 
-  /**
-   * Records a watch event. The addresses in a Service's first event are recorded but not checked,
-   * because they were assigned earlier.
-   */
+  /** The Services as they were before the latest list, except those that have changed since. */
+  private final Map<String, Owner> beforeList = new HashMap<>();
+
+  /** Records a watch event, or an item of a list as {@code ADDED}. */
   public synchronized void onChange(String type, ObjectNode service) {
     String name =
         Json.text(service, "metadata", "namespace") + "/" + Json.text(service, "metadata", "name");
     Owner before = services.remove(name);
+    if (!type.equals("ADDED")) {
+      beforeList.remove(name);
+    }
     if (type.equals("DELETED")) {
       return;
     }
@@ -31,19 +34,35 @@ public final class AddressOwners {
         new Owner(
             service.at("/status/loadBalancer/ingress").findValuesAsText("ip"), sharingKey(service));
     now.addresses().stream()
-        .filter(address -> before != null && !before.addresses().contains(address))
+        .filter(address -> before == null || !before.addresses().contains(address))
         .forEach(address -> check(name, address, now.sharingKey()));
     services.put(name, now);
   }
 
-  public synchronized void clear() {
+  /** Prepares for a fresh list, which omits the Services that were deleted in the meantime. */
+  public synchronized void beginList() {
+    beforeList.putAll(services);
     services.clear();
+  }
+
+  /** Returns the addresses of all Services. */
+  synchronized List<String> addresses() {
+    return services.values().stream()
+        .flatMap(owner -> owner.addresses().stream())
+        .distinct()
+        .toList();
+  }
+
+  private boolean hadBeforeList(String name, String address) {
+    return beforeList.containsKey(name) && beforeList.get(name).addresses().contains(address);
   }
 
   private void check(String name, String address, String sharingKey) {
     services.forEach(
         (other, owner) -> {
+          // If both had the address before the list, it was checked when the second one got it.
           if (owner.addresses().contains(address)
+              && !(hadBeforeList(name, address) && hadBeforeList(other, address))
               && (sharingKey.isEmpty() || !sharingKey.equals(owner.sharingKey()))) {
             Invariants.report(
                 "%s got the address %s, which belongs to %s".formatted(name, address, other));

@@ -11,21 +11,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Fails a test if, on any lab or cluster of this process, two Services without a common sharing key
- * get the same address, or a speaker exits unasked or logs an error. Violations that match the
- * test's {@link ExpectedFaults} are ignored. JUnit applies this extension to every test, and also
- * calls it after a failure or a timeout.
+ * get the same address, several nodes keep answering for an address, or a speaker exits unasked or
+ * logs an error. Violations that match the test's {@link ExpectedFaults} are ignored. JUnit applies
+ * this extension to every test, and also calls it after a failure or a timeout.
  */
 public final class Invariants
-    implements BeforeTestExecutionCallback, AfterEachCallback, AfterAllCallback {
+    implements BeforeTestExecutionCallback,
+        AfterTestExecutionCallback,
+        AfterEachCallback,
+        AfterAllCallback {
   private static final int MAX_SHOWN = 10;
 
   private static final List<Runnable> INSPECTIONS = new CopyOnWriteArrayList<>();
+  private static final List<Runnable> FINAL_INSPECTIONS = new CopyOnWriteArrayList<>();
   private static final Queue<String> VIOLATIONS = new ConcurrentLinkedQueue<>();
   private static final Queue<String> ALSO_EXPECTED = new ConcurrentLinkedQueue<>();
 
@@ -49,9 +54,21 @@ public final class Invariants
    * the result is closed.
    */
   public static AutoCloseable inspectRegularly(Runnable inspection) {
-    INSPECTIONS.add(inspection);
+    return register(INSPECTIONS, inspection);
+  }
+
+  /**
+   * Registers a task that sends packets, and so must not run during a test or its setup. It runs
+   * before and after the teardown of each test that has passed, and when the result is closed.
+   */
+  static AutoCloseable inspectAfterTests(Runnable inspection) {
+    return register(FINAL_INSPECTIONS, inspection);
+  }
+
+  private static AutoCloseable register(List<Runnable> inspections, Runnable inspection) {
+    inspections.add(inspection);
     return () -> {
-      INSPECTIONS.remove(inspection);
+      inspections.remove(inspection);
       inspection.run();
     };
   }
@@ -62,7 +79,13 @@ public final class Invariants
   }
 
   @Override
+  public void afterTestExecution(ExtensionContext context) {
+    inspectIfPassed(context);
+  }
+
+  @Override
   public void afterEach(ExtensionContext context) {
+    inspectIfPassed(context);
     Stream<String> declared =
         Stream.<Optional<ExpectedFaults>>of(
                 AnnotationSupport.findAnnotation(context.getTestMethod(), ExpectedFaults.class),
@@ -78,7 +101,8 @@ public final class Invariants
     verify(lingering);
   }
 
-  static void verify(List<String> expected) {
+  /** Throws if there are violations that match none of the patterns, and forgets them. */
+  public static void verify(List<String> expected) {
     inspect(expected);
     List<String> found = drain(VIOLATIONS).toList();
     if (!found.isEmpty()) {
@@ -87,6 +111,18 @@ public final class Invariants
               .formatted(
                   found.size(), found.stream().limit(MAX_SHOWN).collect(Collectors.joining("\n"))));
     }
+  }
+
+  /** A test that has failed may have left its fault in place. */
+  private static void inspectIfPassed(ExtensionContext context) {
+    if (context.getExecutionException().isEmpty()) {
+      inspectSettledState();
+    }
+  }
+
+  /** Runs the inspections that otherwise run only after a test. */
+  public static void inspectSettledState() {
+    FINAL_INSPECTIONS.forEach(Runnable::run);
   }
 
   private static void inspect(List<String> expected) {

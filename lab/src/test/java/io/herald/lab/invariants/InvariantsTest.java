@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +42,64 @@ class InvariantsTest {
     owners.onChange("MODIFIED", service("b", second, "{'ip': '10.0.0.1'}"));
 
     assertThat(catchThrowable(() -> Invariants.verify(List.of())) != null).isEqualTo(violation);
+  }
+
+  /** A list has the form {@code name=host}, where the host is the last byte of the address. */
+  @ParameterizedTest
+  @CsvSource({
+    "a=1 b=2, a=1 b=2, false",
+    "a=1 b=2, a=1 b=1, true",
+    "a=1 b=2, a=2 b=2, true",
+    "a=1 b=2, a=2 b=1, false",
+    "a=1, a=1 b=1, true",
+    "a=1, b=1 a=1, true",
+    "a=1, b=1, false",
+    "c=3, a=1 b=1, true",
+    "a=1 b=1, a=1 b=1, false"
+  })
+  void duplicateInAFreshList_isAViolation_unlessItWasCheckedBefore(
+      String before, String after, boolean violation) {
+    var owners = new AddressOwners();
+    list(owners, before);
+    Invariants.verify(List.of("got the address"));
+    // The first attempt to list fails.
+    owners.beginList();
+    list(owners, after);
+
+    assertThat(catchThrowable(() -> Invariants.verify(List.of())) != null).isEqualTo(violation);
+  }
+
+  private static void list(AddressOwners owners, String services) {
+    owners.beginList();
+    for (var item : services.split(" ")) {
+      var parts = item.split("=");
+      owners.onChange("ADDED", service(parts[0], "", "{'ip': '10.0.0." + parts[1] + "'}"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, false, 1, false",
+    "1, false, 2, false",
+    "15, false, 16, false",
+    "16, false, 16, true",
+    "16, true, 1, false"
+  })
+  void severalAnswerers_areAViolation_ifTheyLastWithoutAPartition(
+      int contestedQueries, boolean partitioned, int queries, boolean violation) {
+    var asked = new AtomicInteger();
+
+    var found =
+        OneAnswerer.violations(
+            List.of("10.0.0.1"),
+            (addresses, period) ->
+                asked.incrementAndGet() <= contestedQueries
+                    ? Map.of("10.0.0.1", List.of("n1", "n2"))
+                    : Map.of(),
+            () -> partitioned);
+
+    assertThat(found).hasSize(violation ? 1 : 0);
+    assertThat(asked).hasValue(queries);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.herald.lab.invariants;
 
 import io.herald.lab.Lab;
+import io.herald.lab.Opened;
 import io.herald.lab.fault.Rig;
 import io.herald.lab.fault.RigObserver;
 import java.util.Optional;
@@ -16,7 +17,8 @@ public final class LabObserver implements RigObserver {
     var errors = new LoggedErrors();
     lab.api()
         .watch("v1", "Service", change -> owners.onChange(change.type().name(), change.object()));
-    return Optional.of(
+    var opened = new Opened();
+    opened.add(
         Invariants.inspectRegularly(
             () -> {
               for (var node : lab.nodes()) {
@@ -30,5 +32,9 @@ public final class LabObserver implements RigObserver {
                                     .formatted(node, ExpectedFaults.EXIT, status)));
               }
             }));
+    if (lab.hasClient()) {
+      opened.add(OneAnswerer.watch(lab.lan(), lab.answerers(), owners));
+    }
+    return Optional.of(opened);
   }
 }

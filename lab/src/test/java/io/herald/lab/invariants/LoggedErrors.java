@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Reports the errors and the uncaught exceptions in speakers' logs, each once. Thread-safe. */
@@ -29,7 +30,12 @@ public final class LoggedErrors {
   private final Map<Path, Long> positions = new HashMap<>();
 
   /** Reads the complete lines that were added to a log since the last call. */
-  public synchronized void read(String node, Path log) {
+  public void read(String node, Path log) {
+    read(node, log, line -> false);
+  }
+
+  /** Reads a log likewise, but does not report the errors that are excused. */
+  public synchronized void read(String node, Path log, Predicate<String> excused) {
     if (!Files.exists(log)) {
       return;
     }
@@ -43,7 +49,7 @@ public final class LoggedErrors {
           .substring(0, end)
           .lines()
           .filter(ERROR.asPredicate())
-          .filter(HARMLESS.asPredicate().negate())
+          .filter(HARMLESS.asPredicate().or(excused).negate())
           .forEach(
               line ->
                   Invariants.report(

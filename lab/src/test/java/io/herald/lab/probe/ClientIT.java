@@ -110,7 +110,7 @@ class ClientIT {
               assertThat(result.lost()).isZero();
               assertThat(result.sent()).isGreaterThan(100);
               // A busy machine can stall briefly.
-              TimeBounds.check(() -> assertThat(result.longestGapMillis()).isLessThan(1000));
+              TimeBounds.assertOutageBelow(result.longestGapMillis(), 1000, result);
             });
     assertThat(probes.get(0).stop().answeredBy()).containsOnlyKeys("pod-a");
     assertThat(probes.get(2).stop().answeredBy()).containsOnlyKeys("pod-a");
@@ -127,8 +127,8 @@ class ClientIT {
     client.whoHas(ADDRESS, Duration.ofMillis(500));
     var result = probe.stop();
     assertThat(result.sent()).isGreaterThan(50);
-    TimeBounds.check(
-        () -> assertThat(result.lost()).as("%s", result).isLessThan(result.sent() / 10));
+    TimeBounds.assertBelow(
+        "lost requests: " + result, result.lost(), result.sent() / 10, result.sent() * 0.75);
   }
 
   @Test

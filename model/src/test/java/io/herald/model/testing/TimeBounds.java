@@ -1,5 +1,7 @@
 package io.herald.model.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -8,14 +10,21 @@ import org.junit.jupiter.api.extension.TestWatcher;
 
 /**
  * Separates the assertions about speed from those about correctness. Maven runs each integration
- * test with the tag {@code timed} twice. The first run ignores its bounds on time, shares the
- * machine with other tests, and is never repeated. The second run checks the bounds, runs alone,
- * and is repeated if it misses one.
+ * test with the tag {@code timed} twice. The first run, which is the only one in the gate, shares
+ * the machine with other tests and is never repeated. It ignores the bounds on time, and checks
+ * outages and lost requests against generous bounds. The second run checks the strict bounds, runs
+ * alone, and is repeated if it misses one.
  *
  * <p>Maven would repeat that second run after any failure, so this extension makes every other
  * failure final.
  */
 public final class TimeBounds implements BeforeEachCallback, TestWatcher {
+  /**
+   * How much longer an outage may last on a busy machine. A takeover that has to wait for the Akka
+   * cluster takes 10 s or more, and must still fail.
+   */
+  private static final double BUSY_DELAY_MILLIS = 6000;
+
   private static final Map<String, Throwable> FINAL_FAILURES = new ConcurrentHashMap<>();
 
   private static final class MissedBound extends AssertionError {
@@ -25,8 +34,9 @@ public final class TimeBounds implements BeforeEachCallback, TestWatcher {
   }
 
   /**
-   * Runs assertions that hold only on an idle machine. Their failure counts only in the run that
-   * checks the bounds.
+   * Runs assertions about speed, which hold only on an idle machine. Their failure counts only in
+   * the run that checks the strict bounds, so use {@link #assertBelow} for anything that clients
+   * lose.
    */
   public static void check(Runnable assertions) {
     try {
@@ -36,6 +46,31 @@ public final class TimeBounds implements BeforeEachCallback, TestWatcher {
         throw new MissedBound(e);
       }
     }
+  }
+
+  /**
+   * Asserts that an amount of harm, such as a number of lost requests, is below two bounds.
+   *
+   * @param strict the bound on an idle machine
+   * @param generous the bound in every run, which a real outage must exceed
+   */
+  public static void assertBelow(String what, double actual, double strict, double generous) {
+    assertThat(actual).as("%s", what).isLessThan(generous);
+    check(() -> assertThat(actual).as("%s", what).isLessThan(strict));
+  }
+
+  /**
+   * Asserts that an address was unanswered for less than a bound, or on a busy machine for at most
+   * a few seconds longer.
+   *
+   * @param details what the client saw, for the failure's message
+   */
+  public static void assertOutageBelow(double millis, double strictMillis, Object details) {
+    assertBelow(
+        "milliseconds without an answer: " + details,
+        millis,
+        strictMillis,
+        strictMillis + BUSY_DELAY_MILLIS);
   }
 
   @Override
