@@ -50,7 +50,8 @@ class UpgradeIT {
   private static final Release RELEASE_0_3 = new Release("0.3.0", "cf43331a");
   private static final Release RELEASE_0_4 = new Release("0.4.0", "1d0770fe");
   private static final Release RELEASE_0_5 = new Release("0.5.0", "256b4623");
-  private static final Release LAST_RELEASE = new Release("0.6.0", "a8156776");
+  private static final Release RELEASE_0_6 = new Release("0.6.0", "a8156776");
+  private static final Release LAST_RELEASE = new Release("0.7.0", "f542476f");
 
   /** Version 0.2.0 cannot keep its Lease with this delay. */
   private static final Duration WRITE_DELAY = Duration.ofMillis(1200);
@@ -131,14 +132,21 @@ class UpgradeIT {
     upgradeAndGoBack(RELEASE_0_5, folder);
   }
 
+  @Test
+  @Order(5)
+  void version06_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
+      throws Exception {
+    upgradeAndGoBack(RELEASE_0_6, folder);
+  }
+
   /** Version 0.6.0 places addresses without regard to their pod. */
   @Test
   @Order(5)
   void onePod_upgradeAndRollback_cutNoConnection_andMoveNoAddressWithUdpOrAffinity(
       @TempDir Path folder) throws Exception {
     var cluster = herald.cluster();
-    cluster.load(earlierImage(LAST_RELEASE.commit()));
-    var release = releaseManifests(LAST_RELEASE, folder);
+    cluster.load(earlierImage(RELEASE_0_6.commit()));
+    var release = releaseManifests(RELEASE_0_6, folder);
     use(release, "overlays/node-rules");
     herald.pool("192.168.1.208/28", "'fd00:192:168:1::210/124'");
     herald.apply(OnePod.manifest(cluster.nodes()));
@@ -245,6 +253,10 @@ class UpgradeIT {
     herald.awaitPage(address);
     herald.awaitStandbys(address);
     var before = addresses();
+    // A spread address leaves a node while its speaker is replaced, which no client notices.
+    var notSpread =
+        IntStream.range(0, SERVICES).mapToObj(i -> herald.awaitAddress("s" + i)).toList();
+    var owners = herald.cluster().answerers().await(notSpread, TestCluster.WAIT_TIMEOUT);
 
     for (var manifests : List.of(THIS_VERSION, release)) {
       try (var connections = OpenConnections.open(herald.cluster().clientHost(), SPREAD, 15)) {
@@ -272,6 +284,9 @@ class UpgradeIT {
       herald.kubectl("delete service later");
       assertThat(addresses()).as("to %s", manifests).isEqualTo(before);
       herald.cluster().answerers().await(before.values(), TestCluster.WAIT_TIMEOUT);
+      assertThat(herald.cluster().answerers().await(notSpread, TestCluster.WAIT_TIMEOUT))
+          .as("to %s", manifests)
+          .isEqualTo(owners);
     }
   }
 
