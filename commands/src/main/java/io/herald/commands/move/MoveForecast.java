@@ -103,6 +103,7 @@ final class MoveForecast {
         MoveEffects.Route.between(
             side(from),
             side(to),
+            planned.formerOwners().stream().map(this::side).toList(),
             planned.address().family(),
             planned.candidate(to).map(Candidate::links).orElse(LinkSelection.ALL),
             isSpread(planned, from) && isSpread(planned, to)));

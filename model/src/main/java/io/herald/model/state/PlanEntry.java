@@ -22,7 +22,12 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
   public record Version(long term, long sequence) {}
 
   public record Address(
-      String address, long epoch, List<String> services, List<Node> candidates, boolean retiring) {}
+      String address,
+      long epoch,
+      List<String> services,
+      List<Node> candidates,
+      boolean retiring,
+      List<String> formerOwners) {}
 
   public record Node(String node, String interfaces) {}
 
@@ -43,7 +48,8 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
         entry.epoch(),
         Records.texts(entry.services()),
         nodes,
-        entry.retiring());
+        entry.retiring(),
+        entry.formerOwners());
   }
 
   /**
@@ -70,7 +76,14 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
         .filter(address -> !services.isEmpty())
         .map(
             address ->
-                new Assignment(address, services, candidates, entry.epoch(), entry.retiring()));
+                new Assignment(
+                    address,
+                    services,
+                    candidates,
+                    entry.epoch(),
+                    entry.retiring(),
+                    List.of(),
+                    entry.formerOwners()));
   }
 
   private static LinkSelection links(String text) {

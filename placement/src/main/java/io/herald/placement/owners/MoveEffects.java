@@ -70,14 +70,29 @@ public final class MoveEffects {
     /**
      * Returns the route between two nodes.
      *
+     * @param formerOwners the nodes that owned the address before. Those with the node rules may
+     *     still have connections, so the new owner must reach them too
      * @param links the interfaces on which the new owner would announce the address
      * @param spread whether the address is spread; that counts only if the new owner can pass
      *     packets to the old one
      */
     public static Route between(
-        Side from, Side to, IpFamily family, LinkSelection links, boolean spread) {
-      if (RingReport.allReach(to.rings(), links, family, from.node())) {
-        return new Route(from.dataPlane(), to.dataPlane(), Optional.empty(), spread);
+        Side owner,
+        Side to,
+        List<Side> formerOwners,
+        IpFamily family,
+        LinkSelection links,
+        boolean spread) {
+      Side from =
+          Stream.concat(
+                  Stream.of(owner),
+                  formerOwners.stream()
+                      .filter(side -> !side.node().equals(to.node()) && !side.rings().isEmpty()))
+              .filter(side -> !RingReport.allReach(to.rings(), links, family, side.node()))
+              .findFirst()
+              .orElse(null);
+      if (from == null) {
+        return new Route(owner.dataPlane(), to.dataPlane(), Optional.empty(), spread);
       }
       String obstacle =
           to.problem()

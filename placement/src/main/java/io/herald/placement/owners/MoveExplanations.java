@@ -2,7 +2,6 @@ package io.herald.placement.owners;
 
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.NodeFailure;
@@ -11,9 +10,7 @@ import io.herald.placement.owners.MoveEffects.Effect;
 import io.herald.placement.owners.MoveGate.Verdict;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * Tells operators why an address has moved or stays, in the words that {@code explain}, the events
@@ -23,13 +20,11 @@ final class MoveExplanations {
   private final PlacementInput input;
   private final MoveGate gate;
   private final NodeHealth health;
-  private final Set<String> speakers;
 
   MoveExplanations(PlacementInput input, MoveGate gate) {
     this.input = input;
     this.gate = gate;
     health = new NodeHealth(input.snapshot().nodes());
-    speakers = input.speakers().stream().map(SpeakerReport::node).collect(Collectors.toSet());
   }
 
   /** Returns the explanation "b took over from a, CAUSE" for any new owner b. */
@@ -80,7 +75,7 @@ final class MoveExplanations {
             || address.eligibleNodes().bestExceptForPreferences(former).isPresent())) {
       return "which stopped responding";
     }
-    boolean hasLiveSpeaker = speakers.contains(former);
+    boolean hasLiveSpeaker = gate.hasSpeaker(former);
     return health.isNotReady(former) && !hasLiveSpeaker
         ? RankedNodes.NOT_READY
         : address.eligibleNodes().whyOutranked(former, hasLiveSpeaker);

@@ -4,7 +4,6 @@ import io.herald.model.plan.Plan;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.owners.MoveEffects.Effect;
 import java.util.ArrayList;
@@ -15,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether an address leaves its owner. Every planned move passes {@link #decide}, which
@@ -50,11 +49,13 @@ final class MoveGate {
   }
 
   private final Map<String, SpeakerReport> reachable = new HashMap<>();
+  private final Set<String> speakers;
   private final Plan previous;
   private final Set<ServiceKey> withoutClients;
   private final Map<String, MoveEffects.Side> sides = new HashMap<>();
 
   MoveGate(PlacementInput input) {
+    speakers = input.speakers().stream().map(SpeakerReport::node).collect(Collectors.toSet());
     previous = input.previous();
     withoutClients = input.pods().starting();
     input.speakers().stream()
@@ -116,24 +117,23 @@ final class MoveGate {
     if (address.isUsedOnlyBy(withoutClients)) {
       return List.of();
     }
-    // Connections that have survived an earlier move still belong to a former owner.
-    Stream<String> formerOwners =
-        previous.assignment(address.address()).stream()
-            .flatMap(planned -> planned.formerOwners().stream())
-            .filter(node -> !node.equals(target.node()) && !side(node).rings().isEmpty());
-    List<Service> services = address.users().stream().map(AddressUser::service).toList();
-    return Stream.concat(Stream.of(owner), formerOwners)
-        .map(
-            from ->
-                MoveEffects.Route.between(
-                    side(from),
-                    side(target.node()),
-                    address.address().family(),
-                    target.links(),
-                    address.isSpread()))
-        .map(route -> MoveEffects.of(services, route))
-        .max(Comparator.comparingInt(List::size))
-        .orElseThrow();
+    return MoveEffects.of(
+        address.users().stream().map(AddressUser::service).toList(),
+        MoveEffects.Route.between(
+            side(owner),
+            side(target.node()),
+            previous.assignment(address.address()).stream()
+                .flatMap(planned -> planned.formerOwners().stream())
+                .map(this::side)
+                .toList(),
+            address.address().family(),
+            target.links(),
+            address.isSpread()));
+  }
+
+  /** Returns whether the node counts as having a live speaker, even if that is unreachable. */
+  boolean hasSpeaker(String node) {
+    return speakers.contains(node);
   }
 
   /** Returns whether the node has a live speaker that the allocator can reach. */

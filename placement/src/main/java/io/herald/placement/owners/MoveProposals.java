@@ -131,7 +131,7 @@ final class MoveProposals {
       return Optional.empty();
     }
     boolean requested =
-        gate.isReachable(owner)
+        gate.hasSpeaker(owner)
             && (address.eligibleNodes().bestExceptForPreferences(owner).isPresent()
                 || node(owner).filter(Node::isExcluded).isPresent()
                 || address.users().stream().noneMatch(user -> user.requirements().covers(owner)));

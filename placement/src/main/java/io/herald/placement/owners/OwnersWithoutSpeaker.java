@@ -1,5 +1,7 @@
 package io.herald.placement.owners;
 
+import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -8,6 +10,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,6 +73,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
     TreeMap<IpAddress, Unannounced> addresses = new TreeMap<>(withUnreachableOwners.unannounced());
     Map<ServiceKey, Unannounced> services =
         new HashMap<>(withUnreachableOwners.unannouncedServices());
+    Set<ServiceKey> moved = new HashSet<>();
     for (Assignment planned : affectedAssignments) {
       IpAddress address = planned.address();
       Assignment withoutDownSpeakers = placed.plan().assignment(address).orElseThrow();
@@ -93,6 +97,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
       } else if (withoutDownSpeakers.owner().isPresent()) {
         plan.put(address, withoutDownSpeakers);
         explanations.put(address, withDownSpeakers.explanations().get(address));
+        moved.addAll(planned.services());
       }
     }
     for (Assignment old : retiring) {
@@ -110,8 +115,20 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
             addresses,
             services,
             withUnreachableOwners.nodesWithLocalPods(),
-            withUnreachableOwners.events()),
+            Stream.concat(
+                    withUnreachableOwners.events().stream(), disturbances(withDownSpeakers, moved))
+                .toList()),
         withAssignments(placed.plan(), observedPlan));
+  }
+
+  /** Returns the events that tell the given Services how a move disturbs their clients. */
+  private static Stream<Event> disturbances(PlacementResult result, Set<ServiceKey> services) {
+    return result.events().stream()
+        .filter(event -> event.reason().equals(EventReason.MOVE_DISTURBS_CLIENTS.label()))
+        .filter(
+            event ->
+                services.contains(
+                    new ServiceKey(event.regarding().namespace(), event.regarding().name())));
   }
 
   private static boolean isSpread(Assignment planned, PlacementInput input) {

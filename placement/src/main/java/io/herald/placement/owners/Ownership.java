@@ -229,7 +229,7 @@ final class Ownership {
     EvaluatedAddress address = choice.decided().address();
     if (reason == MoveReason.CORDON && address.retiring(from).isEmpty()) {
       event(address, EventReason.NODE_CORDONED, "has moved: " + explanation);
-    } else if (reason != MoveReason.OWNER_UNFIT && gate.isReachable(from)) {
+    } else if (reason != MoveReason.OWNER_UNFIT && gate.hasSpeaker(from)) {
       List<Effect> harm = gate.effects(address, from, choice.owner());
       if (!harm.isEmpty()) {
         event(

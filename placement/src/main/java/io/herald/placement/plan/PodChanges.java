@@ -198,6 +198,10 @@ final class PodChanges {
       rollout.failedNodes.addAll(nodes);
     } else if (vanished) {
       withUnlistedPods.add(service);
+    } else if (!before.terminatingPods().containsAll(after.terminatingPods())) {
+      // A pod terminates on a working node, so the next pods replace that one and not the lost
+      // ones.
+      rollout.failedNodes.clear();
     }
 
     rollout.starting.retainAll(pods.keySet());

@@ -55,6 +55,7 @@ class MoveEffectsTest {
         Route.between(
             new Side("a", DataPlane.KUBE_PROXY, List.of(), Optional.empty()),
             new Side("b", target, rings, Optional.empty()),
+            List.of(),
             IpFamily.IPV4,
             LinkSelection.ALL,
             spread);

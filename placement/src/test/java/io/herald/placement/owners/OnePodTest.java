@@ -221,6 +221,7 @@ class OnePodTest {
     "it has survived and is updated,         1:a1?:c,  61:a1:c 70:a1!+a2:c 72:a2:c",
     "it has survived and is relabelled,      1:a1?:c,  61:a1:c 70:b1:c",
     "the same while the new pod starts,      1:a1?:c,  61:a1:c 70:b1?:c 80:b1:c",
+    "its successor is updated,               1:a1?:c 50:b1+c1:c, 61:b1+c1:c 70:b1!+c1!+a2+a3:c 75:a2+a3:c",
     "it is relabelled long afterwards,       1:a1?:c,  61:a1:c 400:a1:c 401:a2:c",
     "another node gets it while a is down,   1:a1?:c 50:b1:b, 61:b1:b",
   })
@@ -291,6 +292,17 @@ class OnePodTest {
     site.dies("a").claim(VIP, "c", 2).deadNodes.add("a");
 
     play("1:a1?:c 60:b1+c1:c 200:b1+c1:c 900:b1!+c1!+b2+b3:c 905:b2+b3:c");
+  }
+
+  @Test
+  void requestedMove_whileTheOwnersSpeakerIsUpdated_namesItsHarmToo() {
+    create("no-rules");
+    play("0:a1:a");
+    site.speakersDown.add(site.speakers.get("a"));
+    site.dies("a").label("a", Node.EXCLUDE_LABEL).missing.add("a");
+
+    assertThat(ownerAt(1, "a1")).isIn("b", "c");
+    assertThat(site.warnings()).singleElement().asString().startsWith("MoveDisturbsClients");
   }
 
   @Test
