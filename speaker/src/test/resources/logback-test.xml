@@ -5,5 +5,6 @@
   <logger name="io.herald" level="INFO"/>
   <!-- The simulation would log millions of lines. -->
   <logger name="io.herald.announcer" level="ERROR"/>
+  <logger name="io.herald.configuration" level="WARN"/>
   <root level="ERROR"><appender-ref ref="CONSOLE"/></root>
 </configuration>

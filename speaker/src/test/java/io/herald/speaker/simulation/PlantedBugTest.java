@@ -1,19 +1,27 @@
 package io.herald.speaker.simulation;
 
+import static net.bytebuddy.matcher.ElementMatchers.named;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.herald.placement.owners.MoveEffects.Effect;
+import io.herald.placement.owners.MoveEffects.Kind;
+import io.herald.speaker.simulation.week.Week;
 import java.io.IOException;
+import java.util.List;
+import java.util.function.UnaryOperator;
 import net.bytebuddy.ByteBuddy;
+import net.bytebuddy.asm.Advice;
 import net.bytebuddy.dynamic.ClassFileLocator;
+import net.bytebuddy.dynamic.DynamicType.Builder;
 import net.bytebuddy.implementation.StubMethod;
-import net.bytebuddy.matcher.ElementMatchers;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Empties one method of the real announcer, in a copy of its class, and expects the simulation to
- * fail.
+ * Changes one method of the real announcer or planner, in a copy of its class, and expects the
+ * simulation to fail.
  */
 @Tag("simulation")
 @Tag("scale")
@@ -27,12 +35,70 @@ class PlantedBugTest {
     "AnnouncerActor, onStopAnswering"
   })
   void emptyMethod_isFoundWithin200Seeds(String type, String method) throws Exception {
-    var simulation =
-        new Mutated("io.herald.announcer." + type, method).loadClass(Seeds.class.getName());
+    var mutated =
+        new Mutated(
+            "io.herald.announcer.",
+            type,
+            original -> original.method(named(method)).intercept(StubMethod.INSTANCE));
 
     assertThatExceptionOfType(AssertionError.class)
-        .isThrownBy(((Runnable) simulation.getConstructor().newInstance())::run)
+        .isThrownBy(mutated.copyOf(Seeds.class)::run)
         .withMessageContaining("nodes, at");
+  }
+
+  @Test
+  void cordon_ignoresUdp_isFoundInOrdinaryWeeks() throws Exception {
+    assertThatExceptionOfType(AssertionError.class)
+        .isThrownBy(weeksWith(CordonIgnoresUdp.class)::run)
+        .withMessageContainingAll("node rules on", "cuts UDP", "which is cordoned");
+  }
+
+  @Test
+  void balance_ignoresTheNodeRules_isFoundInOrdinaryWeeks() throws Exception {
+    assertThatExceptionOfType(AssertionError.class)
+        .isThrownBy(weeksWith(BalanceIgnoresNodeRules.class)::run)
+        .withMessageContainingAll("cuts TCP", "which got too many addresses");
+  }
+
+  /** Changes which effects of a move make the gate refuse it. */
+  private static Runnable weeksWith(Class<?> bug) throws Exception {
+    return new Mutated(
+            "io.herald.placement.",
+            "owners.MoveGate",
+            original -> original.visit(Advice.to(bug).on(named("unaccepted"))))
+        .copyOf(Weeks.class);
+  }
+
+  /** Is copied to the end of the gate's method, as is {@link BalanceIgnoresNodeRules}. */
+  static final class CordonIgnoresUdp {
+    @Advice.OnMethodExit
+    static void exit(
+        @Advice.Argument(0) Enum<?> reason, @Advice.Return(readOnly = false) List<Effect> harm) {
+      harm = reason.name().equals("CORDON") ? Weeks.without(Kind.UDP, harm) : harm;
+    }
+  }
+
+  /** Assumes that TCP survives a move, which is true only if the node rules work. */
+  static final class BalanceIgnoresNodeRules {
+    @Advice.OnMethodExit
+    static void exit(
+        @Advice.Argument(0) Enum<?> reason, @Advice.Return(readOnly = false) List<Effect> harm) {
+      harm = reason.name().equals("BALANCE") ? Weeks.without(Kind.TCP, harm) : harm;
+    }
+  }
+
+  /** Runs the first of the seeds that pass with the real planner. */
+  public static final class Weeks implements Runnable {
+    @Override
+    public void run() {
+      for (long seed = 1; seed <= 1000; seed++) {
+        Week.simulate(seed);
+      }
+    }
+
+    public static List<Effect> without(Kind kind, List<Effect> effects) {
+      return effects.stream().filter(effect -> effect.kind() != kind).toList();
+    }
   }
 
   /** Runs the simulation without any other bug. */
@@ -45,22 +111,27 @@ class PlantedBugTest {
     }
   }
 
-  /** Defines the announcer and the simulation again, and shares all other classes. */
+  /** Defines one module and the simulation again, and shares all other classes. */
   private static final class Mutated extends ClassLoader {
+    private final String module;
     private final String type;
-    private final String method;
+    private final UnaryOperator<Builder<?>> change;
     private final ClassFileLocator files = ClassFileLocator.ForClassLoader.of(getParent());
 
-    Mutated(String type, String method) {
+    Mutated(String module, String type, UnaryOperator<Builder<?>> change) {
       super(PlantedBugTest.class.getClassLoader());
-      this.type = type;
-      this.method = method;
+      this.module = module;
+      this.type = module + type;
+      this.change = change;
+    }
+
+    Runnable copyOf(Class<? extends Runnable> simulation) throws ReflectiveOperationException {
+      return (Runnable) loadClass(simulation.getName()).getConstructor().newInstance();
     }
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (!name.startsWith("io.herald.announcer.")
-          && !name.startsWith(getClass().getPackageName())) {
+      if (!name.startsWith(module) && !name.startsWith(getClass().getPackageName())) {
         return super.loadClass(name, resolve);
       }
       Class<?> known = findLoadedClass(name);
@@ -68,20 +139,15 @@ class PlantedBugTest {
         return known;
       }
       try {
-        byte[] code = name.equals(type) ? withEmptyMethod() : files.locate(name).resolve();
+        byte[] code = name.equals(type) ? changed() : files.locate(name).resolve();
         return defineClass(name, code, 0, code.length);
       } catch (IOException e) {
         throw new ClassNotFoundException(name, e);
       }
     }
 
-    private byte[] withEmptyMethod() throws ClassNotFoundException {
-      return new ByteBuddy()
-          .redefine(Class.forName(type))
-          .method(ElementMatchers.named(method))
-          .intercept(StubMethod.INSTANCE)
-          .make()
-          .getBytes();
+    private byte[] changed() throws ClassNotFoundException {
+      return change.apply(new ByteBuddy().redefine(Class.forName(type))).make().getBytes();
     }
   }
 }

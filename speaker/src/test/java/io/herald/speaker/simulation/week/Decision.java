@@ -1,0 +1,17 @@
+package io.herald.speaker.simulation.week;
+
+import io.herald.speaker.simulation.week.LoadBalancer.Traffic;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What the allocator knew and said when it gave an address a new owner.
+ *
+ * @param served the traffic of each Service at the address that had a serving pod, by its name
+ * @param warned whether an event has said that the move disturbs clients
+ */
+record Decision(Map<String, Set<Traffic>> served, boolean warned) {
+  boolean expects(LoadBalancer service, Traffic traffic) {
+    return served.getOrDefault(service.name, Set.of()).contains(traffic);
+  }
+}

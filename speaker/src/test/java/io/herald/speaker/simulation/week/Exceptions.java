@@ -1,0 +1,101 @@
+package io.herald.speaker.simulation.week;
+
+import static io.herald.speaker.simulation.VirtualTime.MS;
+
+import io.herald.speaker.simulation.week.Clients.Connection;
+import io.herald.speaker.simulation.week.Clients.Outcome;
+import io.herald.speaker.simulation.week.Lan.Announcement;
+import io.herald.speaker.simulation.week.LoadBalancer.Traffic;
+import io.herald.speaker.simulation.week.Pod.Endpoint;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Decides whether the rule has an exception for a move that cuts a connection of one Service. A
+ * cause counts until the nodes must have learned that it is over.
+ */
+final class Exceptions {
+  /** How long after the successors of lost pods got their first client the address may follow. */
+  private static final long FOLLOWS_LOST_PODS = 120_000 * MS;
+
+  private final Cluster cluster;
+  private final LoadBalancer service;
+
+  // Until when each condition has held, for each node.
+  private final long[] lackedPod = never();
+  private final long[] excluded = never();
+  private final long[] preferred = never();
+  private final long[] lackedSpeaker = never();
+
+  /** Whether all pods were lost with their nodes, and none of their successors has ended yet. */
+  private boolean podsLost;
+
+  Exceptions(Cluster cluster, LoadBalancer service) {
+    this.cluster = cluster;
+    this.service = service;
+  }
+
+  private static long[] never() {
+    long[] times = new long[Cluster.MAX_NODES];
+    Arrays.fill(times, Long.MIN_VALUE);
+    return times;
+  }
+
+  /** Records the causes that hold now. */
+  void look() {
+    for (Host host : cluster.hosts) {
+      record(lackedPod, host, service.local && !service.hasReadyPodOn(host));
+      record(excluded, host, host.excluded);
+      record(lackedSpeaker, host, !host.speakerRuns || host.presence != Host.Presence.REACHABLE);
+      record(preferred, host, service.preferredNode.orElse(null) == host);
+    }
+    boolean allLost = !service.slice(true).isEmpty();
+    for (Endpoint endpoint : service.slice(true)) {
+      allLost &= endpoint.pod().host.silent;
+    }
+    podsLost |= allLost;
+  }
+
+  private void record(long[] until, Host host, boolean holds) {
+    until[host.index] = holds ? Long.MAX_VALUE : Math.min(until[host.index], cluster.now);
+  }
+
+  /** Records that a pod with clients has ended on a node that runs. */
+  void podEnded() {
+    podsLost = false;
+  }
+
+  /** Returns the exception that applies to all Services at the address, if this one has any. */
+  Optional<Outcome> forAddress(Announcement from, Announcement to) {
+    long recently = cluster.now - cluster.reactionTime();
+    if (from.state() == Lan.State.LOST || to.decision().isEmpty()) {
+      return Optional.of(Outcome.NODE_HAS_FAILED);
+    } else if (lackedPod[from.host().index] > recently) {
+      return Optional.of(Outcome.LAST_LOCAL_POD);
+    }
+    boolean asked = excluded[from.host().index] > recently || preferred[to.host().index] > recently;
+    return to.decision().filter(made -> asked && made.warned()).map(made -> Outcome.OPERATOR_ASKED);
+  }
+
+  /** Returns the exception that applies only to this connection, if there is one. */
+  Optional<Outcome> forConnection(Connection open, Announcement from, Announcement to) {
+    long age = cluster.now - open.since();
+    if (age < cluster.reactionTime()
+        && to.decision().filter(made -> !made.expects(service, open.traffic())).isPresent()) {
+      return Optional.of(Outcome.LATE_PLAN);
+    }
+    int former = from.host().index;
+    if (from.state() == Lan.State.WITHDRAWN
+        && open.since() >= from.since()
+        && Math.max(lackedSpeaker[former], excluded[former])
+            > cluster.now - cluster.reactionTime()) {
+      return Optional.of(Outcome.FORMER_OWNER_AWAY);
+    }
+    boolean follows =
+        podsLost
+            && open.pod().host == to.host()
+            && age < FOLLOWS_LOST_PODS + cluster.reactionTime()
+            && !(cluster.nodeRules && open.traffic() == Traffic.TCP);
+    return follows ? Optional.of(Outcome.PODS_LOST) : Optional.empty();
+  }
+}
