@@ -121,13 +121,24 @@ final class MoveProposals {
   }
 
   /**
+   * Returns whether a node may keep an address: it has the highest rank apart from the location of
+   * the pods, or its speaker is reachable while those of the highest rank are not, and may be dead.
+   */
+  boolean mayKeep(EvaluatedAddress address, String node) {
+    RankedNodes nodes = address.eligibleNodes();
+    return nodes.bestExceptForPods(node).isPresent()
+        || (gate.isReachable(node)
+            && nodes.find(node).isPresent()
+            && nodes.best().stream().noneMatch(best -> gate.isReachable(best.node())));
+  }
+
+  /**
    * Proposes a node of the highest rank if the owner may not announce the address, or ranks lower
    * for another reason than the location of the pods. A retiring owner is left to {@link #cordon},
    * whose move must be harmless.
    */
   private Optional<Proposal> outranked(EvaluatedAddress address, String owner) {
-    if (address.eligibleNodes().bestExceptForPods(owner).isPresent()
-        || address.retiring(owner).isPresent()) {
+    if (mayKeep(address, owner) || address.retiring(owner).isPresent()) {
       return Optional.empty();
     }
     boolean requested =

@@ -113,7 +113,7 @@ final class Ownership {
       // The annotation herald.io/preferred-node does not undo a takeover here, because the
       // allocator may
       // not know yet that the preferred node is dead.
-      if (address.eligibleNodes().bestExceptForPods(claim.node()).isPresent()) {
+      if (proposals.mayKeep(address, claim.node())) {
         Optional<String> from = Optional.of(claim.node());
         return new Decided(
             address,
@@ -133,7 +133,7 @@ final class Ownership {
   }
 
   private boolean canReturnTo(EvaluatedAddress address, String node) {
-    return gate.isReachable(node) && address.eligibleNodes().bestExceptForPods(node).isPresent();
+    return gate.isReachable(node) && proposals.mayKeep(address, node);
   }
 
   /** Evens out the addresses that were placed during a cold start. */

@@ -306,6 +306,18 @@ class OnePodTest {
   }
 
   @Test
+  void excludedStandbyThatHasTakenOver_keepsTheAddress_whileTheOwnerIsUnreachable() {
+    create("no-rules");
+    site.dies("c").label("b", Node.EXCLUDE_LABEL);
+    play("0:a1+b1:a");
+    site.unreachableSpeaker("a").claim(VIP, "b", 2);
+
+    play("1:a1+b1:b 2:a1?+b1:b");
+    site.node("a");
+    play("60:a1+b1:a");
+  }
+
+  @Test
   void startingPods_doNotTakeTheAddressFromThePreferredNode() {
     site.service(service("s").annotation("herald.io/preferred-node", "c"), VIP);
 
