@@ -809,6 +809,7 @@
               <forkCount>2</forkCount>
               <systemPropertyVariables>
                 <simulation.seeds>3</simulation.seeds>
+                <simulation.weeks>200</simulation.weeks>
               </systemPropertyVariables>
             </configuration>
           </plugin>
@@ -851,6 +852,7 @@
             <configuration>
               <systemPropertyVariables>
                 <simulation.seeds>3</simulation.seeds>
+                <simulation.weeks>200</simulation.weeks>
                 <convergence.seeds>30</convergence.seeds>
               </systemPropertyVariables>
             </configuration>
