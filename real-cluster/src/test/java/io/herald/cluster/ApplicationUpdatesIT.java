@@ -39,10 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ApplicationUpdatesIT extends TrafficFixture {
   private static final int[] PRE_STOP_SECONDS = {0, 2, 5, 8, 15};
 
-  /** An address can follow unnoticed only while the new pod starts. */
+  /**
+   * The delay before a new pod becomes ready. Herald can move an address to that pod's node without
+   * disturbing clients only while the pod is starting.
+   */
   private static final int SLOW_START_SECONDS = 5;
 
-  /** An address that waits to follow its pods has done so after this time. */
+  /** The time within which Herald makes a delayed move of an address to its pods' node. */
   private static final Duration FOLLOWING = Duration.ofSeconds(20);
 
   private final Applications applications;
@@ -53,7 +56,10 @@ class ApplicationUpdatesIT extends TrafficFixture {
     applications = new Applications(herald.api());
   }
 
-  /** The longest delay gives the addresses of the other applications time to follow. */
+  /**
+   * The application with the longest {@code preStop} delay prolongs the observation, so that Herald
+   * has time to move the addresses of the other applications.
+   */
   @Test
   @Order(1)
   @Tag("gate")

@@ -486,7 +486,8 @@ class OnePodIT extends TrafficFixture {
   private void replacePod(String strategy, Node node) {
     var others = workload.nodeNames().stream().filter(name -> !name.equals(node.name())).toList();
     herald.kubectl("cordon " + String.join(" ", others));
-    // Addresses whose move clients would notice can follow only while the new pod starts.
+    // The readiness probe is delayed, because Herald makes a move that would disturb clients only
+    // while the new pod is starting.
     var patch =
         """
         spec: {strategy: {type: %s}, template: {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * update of a role drops is not recorded, because that is a fault of the manifests. Thread-safe.
  */
 final class RevokedPermissions {
-  /** How far apart this class and the API server's authorizer may see the same change. */
+  /** The maximum time between this class and the API server's authorizer seeing a change. */
   private static final Duration LAG = Duration.ofSeconds(10);
 
   private static final Pattern DENIED =
@@ -78,7 +78,10 @@ final class RevokedPermissions {
     }
   }
 
-  /** A new service account of the same name does not make the earlier tokens valid again. */
+  /**
+   * Returns whether a revoked permission is granted again. Authentication is never restored,
+   * because a new service account of the same name does not make the earlier tokens valid again.
+   */
   private boolean isRestored(Grant grant) {
     return grants.contains(grant) && !grant.equals(Grant.toAuthenticate(grant.account()));
   }
@@ -113,8 +116,8 @@ final class RevokedPermissions {
           }
           for (var subject : object.path("subjects")) {
             var namespace = subject.path("namespace").asText(key.namespace());
-            // Kubernetes' own controllers have thousands of permissions, and no speaker is among
-            // them.
+            // The "system:" bindings are skipped, because they grant thousands of permissions to
+            // Kubernetes' own controllers and none to a speaker.
             if (Json.text(subject, "kind").equals("ServiceAccount")
                 && !key.name().startsWith("system:")) {
               addGrants(

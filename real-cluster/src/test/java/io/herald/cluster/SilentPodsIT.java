@@ -35,7 +35,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SilentPodsIT extends TrafficFixture {
 
-  /** Without skipping, a third of the requests fail, which is about 400. */
+  /**
+   * The number of requests that may fail on an idle machine. If Herald did not skip the silent pod,
+   * a third of the requests would fail, which is about 400.
+   */
   private static final int MAX_LOST = 120;
 
   /** The share of the requests that may fail on a busy machine. */

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.network.Daemon;
 import java.util.Set;
 
-/** Decides whether a test has asked for the end of a speaker's container. */
+/** Decides whether a test has deliberately caused the exit of a speaker's container. */
 final class SpeakerExits {
   /** The exit code after a SIGTERM that arrives before the speaker has installed its handler. */
   private static final int TERMINATED = 143;
@@ -23,8 +23,8 @@ final class SpeakerExits {
     String reason = end.path("reason").asText();
     int code = end.path("exitCode").asInt();
     if (reason.equals("ContainerStatusUnknown")) {
-      // The kubelet makes this state up, without an ID, for a container that never started or whose
-      // record is gone.
+      // The kubelet reports this state, without a container ID, for a container that never started
+      // or whose record is gone.
       return terminating || !killed.isEmpty();
     }
     if (code == Daemon.KILLED || code == STATUS_UNKNOWN || reason.equals("Unknown")) {

@@ -49,7 +49,8 @@ final class Findings {
 
   /**
    * How long the probes of a Service that has never answered through its owner must go unanswered
-   * before that is reported. The owner's kube-proxy first gets time to load the Service's rules.
+   * before that is reported. The delay gives the owner's kube-proxy time to load the Service's
+   * rules.
    */
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(30);
 
@@ -241,8 +242,9 @@ final class Findings {
 
   /**
    * Returns the Service ports that have not answered any probe through the owners of their
-   * addresses for {@link #FIRST_ANSWER}. An owner must forward this speaker's other probes
-   * meanwhile, because a firewall may otherwise be dropping all of them.
+   * addresses for {@link #FIRST_ANSWER}. A port is included only if the owner has forwarded this
+   * speaker's other probes during that time, because otherwise a firewall may be dropping all
+   * probes.
    */
   List<UnansweredPort> unanswered(long now) {
     return routes()

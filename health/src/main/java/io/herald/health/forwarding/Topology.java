@@ -228,9 +228,9 @@ public record Topology(
   }
 
   /**
-   * Returns the routes for probing a port that has never answered through its owner through one
-   * other node with a pod of the Service. With {@code externalTrafficPolicy: Local}, this speaker's
-   * usual nodes may include no such node, so it would have nothing to compare the owner with.
+   * Returns a route that probes an unanswered port through a node that has a pod of the Service and
+   * is not the owner. With {@code externalTrafficPolicy: Local}, the nodes that this speaker
+   * normally probes may have no such pod, so it would have nothing to compare the owner with.
    */
   private Stream<ProbeRoute> extraReference(UnansweredPort port) {
     return targets().stream()

@@ -17,14 +17,16 @@ import java.util.stream.Collectors;
  * Reports the Services that this node announces, and that have never answered the other speakers'
  * probes through it although they answer through another node. Not thread-safe.
  *
- * <p>No address moves for this reason. Without an earlier answer, a filter that drops only these
- * probes looks the same, and a move would then cut working connections.
+ * <p>Herald does not move an address because of this report. If the probes have never been
+ * answered, a broken node cannot be distinguished from a filter that drops only the probes. In the
+ * second case, a move would cut working connections.
  */
 final class UnansweredServices {
 
   /**
-   * The addresses that clients have reached through this node while their probes got no answer.
-   * They are remembered until those reports end, because clients may connect rarely.
+   * The addresses that clients have reached through this node while their probes got no answer. An
+   * address stays in the set until no speaker reports it as unanswered, because clients may connect
+   * rarely.
    */
   private final Set<IpAddress> reachedByClients = new HashSet<>();
 
@@ -82,8 +84,9 @@ final class UnansweredServices {
   }
 
   /**
-   * Returns whether a speaker reports the same silence. It reports a regression instead if it has
-   * probed this node for longer than the other speaker, and had answers then.
+   * Returns whether {@code prober} also gets no answer from the port's address through this node. A
+   * prober that started earlier may have had answers at first. It then reports a silent path
+   * instead of an unanswered port, so both kinds of finding count.
    */
   private boolean getsNoAnswer(String prober, UnansweredPort port) {
     return topology

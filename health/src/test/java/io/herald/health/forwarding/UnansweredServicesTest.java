@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** When a Service that has never answered through its owner, "n1", is reported. */
+/** Tests when a Service that has never answered through its owner, "n1", is reported. */
 class UnansweredServicesTest {
 
   private static final String NOT_FORWARDED = ProblemCode.NOT_FORWARDED.label();
 
-  /** Longer than a report can take. */
+  /** A time in seconds that exceeds the longest delay before a problem is reported. */
   private static final int LONG = 150;
 
   private static final ProbeTarget CLUSTER = new ProbeTarget(IPV4, 80, Set.of());

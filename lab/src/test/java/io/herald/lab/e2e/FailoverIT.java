@@ -101,8 +101,8 @@ class FailoverIT {
     }
 
     var requests = failover.requests();
-    // The takeover and a stalled machine lose runs of requests, whereas a dead pod loses single
-    // ones.
+    // A takeover or a stalled machine loses consecutive requests, whereas a dead pod loses isolated
+    // ones. Subtracting the gaps leaves only the isolated losses.
     double silentSeconds = requests.gaps().stream().mapToDouble(gap -> gap.millis() / 1000).sum();
     assertThat(requests.lost() - silentSeconds * Failover.REQUESTS_PER_SECOND)
         .as("requests lost while others were answered: %s", requests)

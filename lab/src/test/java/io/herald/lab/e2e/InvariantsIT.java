@@ -7,7 +7,7 @@ import io.herald.lab.invariants.Invariants;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Plants faults behind the lab's back, which the {@link Invariants} must report. */
+/** Causes faults that the lab does not record, and expects {@link Invariants} to report them. */
 @InLab
 class InvariantsIT {
   @Test
@@ -27,7 +27,8 @@ class InvariantsIT {
     cluster.configure(Cluster.service("six", "ipFamilyPolicy: SingleStack", "ipFamilies: [IPv6]"));
     var addresses = List.of(cluster.serveNew("four"), cluster.serve("six"));
     try {
-      // Each kernel answers, so there are several nodes wherever the addresses move.
+      // Every node's kernel answers for the addresses, so several nodes answer no matter which node
+      // Herald chooses.
       bindOnEveryNode(cluster, "add", addresses);
       Invariants.inspectSettledState();
     } finally {

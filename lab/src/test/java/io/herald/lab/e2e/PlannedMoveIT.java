@@ -26,7 +26,10 @@ class PlannedMoveIT {
   /** No failure has to be detected, but a busy build machine can cause delays. */
   private static final Duration BOUND = Duration.ofSeconds(1);
 
-  /** The captured frames show only roughly which connections were open during a move. */
+  /**
+   * The tolerance for refused or reset requests beyond those that a move is known to have cut. It
+   * is needed because the captured frames show only roughly which connections were open in a move.
+   */
   private static final int MAX_ERRORS = 5;
 
   private static final String PREFERRED = "example.com/edge";

@@ -60,7 +60,8 @@ public final class AddressOwners {
   private void check(String name, String address, String sharingKey) {
     services.forEach(
         (other, owner) -> {
-          // If both had the address before the list, it was checked when the second one got it.
+          // If both Services had the address before the list, the pair was already checked when the
+          // second Service got the address.
           if (owner.addresses().contains(address)
               && !(hadBeforeList(name, address) && hadBeforeList(other, address))
               && (sharingKey.isEmpty() || !sharingKey.equals(owner.sharingKey()))) {

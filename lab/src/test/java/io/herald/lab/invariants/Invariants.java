@@ -59,7 +59,8 @@ public final class Invariants
 
   /**
    * Registers a task that sends packets, and so must not run during a test or its setup. It runs
-   * before and after the teardown of each test that has passed, and when the result is closed.
+   * before and after the teardown of each test that has passed, and when the returned handle is
+   * closed.
    */
   static AutoCloseable inspectAfterTests(Runnable inspection) {
     return register(FINAL_INSPECTIONS, inspection);
@@ -113,7 +114,7 @@ public final class Invariants
     }
   }
 
-  /** A test that has failed may have left its fault in place. */
+  /** Runs the inspections only if the test passed, because a failed test may not undo its fault. */
   private static void inspectIfPassed(ExtensionContext context) {
     if (context.getExecutionException().isEmpty()) {
       inspectSettledState();

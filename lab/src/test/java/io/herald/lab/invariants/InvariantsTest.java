@@ -44,7 +44,7 @@ class InvariantsTest {
     assertThat(catchThrowable(() -> Invariants.verify(List.of())) != null).isEqualTo(violation);
   }
 
-  /** A list has the form {@code name=host}, where the host is the last byte of the address. */
+  /** Each list consists of entries {@code service=n}, where n is the last byte of the address. */
   @ParameterizedTest
   @CsvSource({
     "a=1 b=2, a=1 b=2, false",

@@ -34,7 +34,7 @@ public final class LoggedErrors {
     read(node, log, line -> false);
   }
 
-  /** Reads a log likewise, but does not report the errors that are excused. */
+  /** Reads the new lines of a log, and reports the errors that {@code excused} does not match. */
   public synchronized void read(String node, Path log, Predicate<String> excused) {
     if (!Files.exists(log)) {
       return;

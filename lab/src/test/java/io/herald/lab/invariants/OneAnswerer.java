@@ -16,18 +16,26 @@ import java.util.function.BooleanSupplier;
  * count as one.
  */
 public final class OneAnswerer {
-  /** A round is long enough that a speaker on a busy machine answers in it. */
+  /** The length of one round of queries, which lets even a speaker on a busy machine answer. */
   private static final Duration ROUND = Duration.ofSeconds(2);
 
-  /** The target is one round. The others allow for a busy machine. */
+  /**
+   * The number of rounds after which a conflict is reported. A conflict should end within one
+   * round, and the remaining rounds allow for a busy machine.
+   */
   private static final int ROUNDS_TO_SETTLE = 15;
 
-  /** Each address takes a millisecond, so a test with thousands has only a sample checked. */
+  /**
+   * The maximum number of addresses to check. Each query takes a millisecond, so only a sample is
+   * checked if a test has thousands of addresses.
+   */
   private static final int MAX_ADDRESSES = 250;
 
   private OneAnswerer() {}
 
-  /** Checks the addresses of a rig's Services after each test, until the result is closed. */
+  /**
+   * Checks the addresses of a rig's Services after each test, until the returned handle is closed.
+   */
   public static AutoCloseable watch(Lan lan, Answerers answerers, AddressOwners owners) {
     return Invariants.inspectAfterTests(
         () -> {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.extension.TestWatcher;
  */
 public final class TimeBounds implements BeforeEachCallback, TestWatcher {
   /**
-   * How much longer an outage may last on a busy machine. A takeover that has to wait for the Akka
-   * cluster takes 10 s or more, and must still fail.
+   * How much longer an outage may last on a busy machine. The value is below 10 s, so that a test
+   * still fails if a takeover has to wait for the Akka cluster, which takes at least that long.
    */
   private static final double BUSY_DELAY_MILLIS = 6000;
 
@@ -52,7 +52,7 @@ public final class TimeBounds implements BeforeEachCallback, TestWatcher {
    * Asserts that an amount of harm, such as a number of lost requests, is below two bounds.
    *
    * @param strict the bound on an idle machine
-   * @param generous the bound in every run, which a real outage must exceed
+   * @param generous the bound in every run; choose it low enough that a real outage exceeds it
    */
   public static void assertBelow(String what, double actual, double strict, double generous) {
     assertThat(actual).as("%s", what).isLessThan(generous);

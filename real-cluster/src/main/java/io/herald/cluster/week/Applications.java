@@ -44,7 +44,10 @@ public record Applications(ClusterApi api) {
     Recreate
   }
 
-  /** Creates the pods first, so that each new address can start on its pods' node. */
+  /**
+   * Creates the Deployments and then their Services. The pods are ready first, so that Herald can
+   * announce each new address from a node with a pod and need not move it.
+   */
   public void create(Map<Application, Revision> applications) {
     applications.forEach(
         (each, revision) ->
@@ -137,7 +140,7 @@ public record Applications(ClusterApi api) {
     }
   }
 
-  /** Asks for the application's address on a node, and withdraws the request later. */
+  /** Sets the preferred node of the application's Service, and removes the annotation later. */
   void preferNode(Application application, String node) {
     annotate(application, "herald.io/preferred-node", node);
     Sleep.during(A_WHILE);
@@ -171,7 +174,10 @@ public record Applications(ClusterApi api) {
     await(path, () -> api.get(path).filter(Applications::isRolledOut).isPresent());
   }
 
-  /** Asks only once a second, because the answers are large and nothing depends on the moment. */
+  /**
+   * Waits for a condition. It polls only once a second, because the API responses are large and no
+   * caller needs the exact time of the change.
+   */
   private static void await(String what, BooleanSupplier condition) {
     Lab.poll(
         what,

@@ -40,7 +40,8 @@ final class Arrivals implements AutoCloseable {
   Arrivals(Host client, List<ServicePort> ports, List<Node> nodes) {
     this.ports = ports;
     this.nodes = nodes;
-    // A thread inherits its creator's network namespace, so all of the pool's are in the client's.
+    // A thread inherits its creator's network namespace, so all threads of the pool run in the
+    // client's namespace.
     arriving = client.namespace().call(() -> CompletableFuture.runAsync(this::arrive, threads));
   }
 

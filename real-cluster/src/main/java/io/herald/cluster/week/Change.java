@@ -13,7 +13,7 @@ public enum Change {
   PORT("%s gains or loses a port"),
   SHARE("%s starts or stops sharing its address"),
   PREFER_NODE("%s prefers a node"),
-  /** The remaining changes concern the whole cluster. */
+  /** This change and the following ones affect the whole cluster instead of one application. */
   CORDON("%s is cordoned"),
   ADD_NODE("a node is added"),
   UPDATE_SPEAKERS("the speakers are updated");

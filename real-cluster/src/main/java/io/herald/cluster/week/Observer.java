@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Lets clients arrive at every Service while something changes.
+ * Connects clients to every Service during a change, and records what they see.
  *
  * @param nodes the nodes whose node ports are probed
  * @param nodeRules whether Herald is installed with the node rules
  */
 public record Observer(
     Applications applications, Host client, List<Node> nodes, boolean nodeRules) {
-  /** Some clients must be there before the first change. */
+  /** How long clients run before the first change, so that it affects open connections. */
   private static final Duration LEAD = Duration.ofSeconds(2);
 
   /**

@@ -21,13 +21,14 @@ import java.util.stream.Stream;
 
 /**
  * The rule for a cluster in which nothing has failed: a connection ends only because its pod ends,
- * and then it ends promptly. A new connection fails only if the node port would fail too. The
- * constants tell how a visit relates to that rule.
+ * and then it ends promptly. A new connection fails only if the node port would fail too. Each
+ * constant classifies one {@link Visit} as conforming to the rule, as an exception, or as a
+ * violation.
  */
 public enum Verdict {
   UNDISTURBED,
   POD_ENDED,
-  /** kube-proxy itself takes UDP flows and sessions away from a pod that leaves its Service. */
+  /** The pod left its Service, so kube-proxy sent the UDP flow or session to another pod. */
   POD_LEFT,
   NODE_PORT_FAILED_TOO,
 
@@ -35,7 +36,7 @@ public enum Verdict {
   MOVE_REQUESTED,
   /**
    * The second exception: the policy is {@code Local}, the announcing node has lost its last ready
-   * pod, and no node rules carry the connection.
+   * pod, and the node rules do not preserve the connection when the address moves.
    */
   LAST_LOCAL_POD_LOST,
   /** The third exception: the Service has lost its address or its port. */
@@ -134,7 +135,11 @@ public enum Verdict {
     };
   }
 
-  /** The node rules carry only TCP connections through a move, and leave those no excuse. */
+  /**
+   * Returns the exception that permits a disturbed visit, if there is one. None applies to a TCP
+   * connection if the node rules are installed, because they must preserve it when the address
+   * moves.
+   */
   private static Optional<Verdict> exception(
       Visit visit, Optional<Endpoint> pod, List<Endpoint> endpoints, Observation seen) {
     if (seen.nodeRules() && visit.kind() == Kind.CONNECTION) {
@@ -148,7 +153,10 @@ public enum Verdict {
         .map(own -> LAST_LOCAL_POD_LOST);
   }
 
-  /** With policy {@code Local}, the node of a client's pod is the node that announced. */
+  /**
+   * Returns whether the node of the client's pod lost its last ready pod before the visit was
+   * disturbed. With policy {@code Local}, that node was also the one that announced the address.
+   */
   private static boolean nodeLostItsLastPod(Visit visit, Endpoint own, List<Endpoint> endpoints) {
     var local = endpoints.stream().filter(each -> each.node().equals(own.node())).toList();
     return local.stream()
@@ -162,8 +170,9 @@ public enum Verdict {
   }
 
   /**
-   * kube-proxy learns of a pod's end a moment late, and sends it clients until then. That moment
-   * can fall between two probes of the node port.
+   * Returns whether a pod ended or left the Service at about the time of the visit. kube-proxy
+   * keeps sending clients to such a pod until it learns of the change, and the probes of the node
+   * port can miss that short interval.
    */
   private static boolean racedWithAPodsEnd(Visit visit, List<Endpoint> endpoints) {
     return endpoints.stream()
@@ -171,7 +180,10 @@ public enum Verdict {
         .anyMatch(time -> isNear(time, visit));
   }
 
-  /** With policy {@code Local}, only some nodes answer, so one node that always did is enough. */
+  /**
+   * Returns whether some node answered all probes of its node port around the time of the visit.
+   * One node is enough, because with policy {@code Local} only the nodes with a pod answer.
+   */
   private static boolean aNodePortWorked(Visit visit, List<Probe> probes) {
     return probes.stream()
         .filter(probe -> probe.port().equals(visit.port()) && isNear(probe.begun(), visit))

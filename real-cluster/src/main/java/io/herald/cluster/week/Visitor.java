@@ -25,10 +25,13 @@ import java.util.function.BooleanSupplier;
 final class Visitor {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** This allows for two lost SYNs. */
+  /** The timeout for connecting, which allows for two lost SYNs. */
   private static final int CONNECT_MILLIS = 4000;
 
-  /** A probe must fail if its first packet is lost, because it samples one moment. */
+  /**
+   * The timeout of a probe. It expires before TCP retransmits a SYN, because a probe must show
+   * whether the port worked at one moment.
+   */
   private static final int PROBE_MILLIS = 900;
 
   private static final int ANSWER_MILLIS = 8000;
@@ -111,7 +114,10 @@ final class Visitor {
     }
   }
 
-  /** A session ignores failed connections, because other visits to its port report those. */
+  /**
+   * Connects repeatedly, and checks that the same pod answers. Failed connections are ignored,
+   * because the other visits to the same port report them.
+   */
   private Ending session() {
     do {
       var answered = greeting(server).map(Greeting::pod).orElse(pod);

@@ -154,7 +154,10 @@ public final class Week {
         .orElseThrow();
   }
 
-  /** Kubernetes would take a minute to delete the pods of a deleted node. */
+  /**
+   * Powers a node off and deletes it. Its pods are deleted explicitly, because Kubernetes would
+   * take a minute to do so.
+   */
   private void remove(Node node) {
     node.powerOff();
     kubectl("delete node " + node);

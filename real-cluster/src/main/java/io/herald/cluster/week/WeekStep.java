@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
  * @param calm how long clients keep arriving after the changes are complete
  */
 public record WeekStep(List<Action> actions, Duration calm) {
-  /** Herald makes some moves only after the pods have been stable for a while. */
+  /**
+   * The possible values of {@link #calm}, in seconds. One is long, because Herald makes some moves
+   * only after the pods have been stable for a while.
+   */
   private static final int[] CALM_SECONDS = {3, 3, 20};
 
   /**
@@ -27,7 +30,7 @@ public record WeekStep(List<Action> actions, Duration calm) {
   /** Returns the same step for the same arguments, regardless of which steps ran before. */
   public static WeekStep of(long seed, int number, List<String> nodes, List<Change> possible) {
     var chance = new Random(seed * 1_000_003 + number);
-    // The first random numbers of neighboring seeds are similar.
+    // The first random number is discarded, because it is similar for neighboring seeds.
     chance.nextLong();
     var small = possible.stream().filter(Change::concernsOneApplication).toList();
     var large = possible.stream().filter(change -> !small.contains(change)).toList();

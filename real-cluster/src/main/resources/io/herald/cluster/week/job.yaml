@@ -10,5 +10,5 @@ spec:
       restartPolicy: Never
       terminationGracePeriodSeconds: 1
       automountServiceAccountToken: false
-      # The job outlasts its step, so that the application's next change meets it.
+      # The job outlasts its step, so that it still runs during the application's next change.
       containers: [{name: job, image: localhost/box:1, args: [-c, sleep 75]}]

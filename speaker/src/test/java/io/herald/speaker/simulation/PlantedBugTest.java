@@ -60,7 +60,10 @@ class PlantedBugTest {
         .withMessageContainingAll("cuts TCP", "which got too many addresses");
   }
 
-  /** Changes which effects of a move make the gate refuse it. */
+  /**
+   * Returns the week simulation with a bug planted in {@code MoveGate.unaccepted}, which lists the
+   * effects for which the planner refuses a move.
+   */
   private static Runnable weeksWith(Class<?> bug) throws Exception {
     return new Mutated(
             "io.herald.placement.",
@@ -69,7 +72,10 @@ class PlantedBugTest {
         .copyOf(Weeks.class);
   }
 
-  /** Is copied to the end of the gate's method, as is {@link BalanceIgnoresNodeRules}. */
+  /**
+   * Lets a cordon move an address although the move cuts UDP flows. Byte Buddy appends this advice
+   * to {@code MoveGate.unaccepted}, as it does {@link BalanceIgnoresNodeRules}.
+   */
   static final class CordonIgnoresUdp {
     @Advice.OnMethodExit
     static void exit(
@@ -87,7 +93,7 @@ class PlantedBugTest {
     }
   }
 
-  /** Runs the first of the seeds that pass with the real planner. */
+  /** Runs the week simulation with the seeds 1 to 1000, which all pass with the real planner. */
   public static final class Weeks implements Runnable {
     @Override
     public void run() {
@@ -111,7 +117,7 @@ class PlantedBugTest {
     }
   }
 
-  /** Defines one module and the simulation again, and shares all other classes. */
+  /** Loads separate copies of one module and the simulation, and shares all other classes. */
   private static final class Mutated extends ClassLoader {
     private final String module;
     private final String type;

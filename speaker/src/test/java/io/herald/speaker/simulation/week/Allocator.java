@@ -112,7 +112,7 @@ final class Allocator {
     requestPass();
   }
 
-  /** Runs a pass soon. Changes that arrive until then share it. */
+  /** Schedules a planning pass, which also handles all changes that arrive before it runs. */
   void requestPass() {
     if (!passRequested) {
       passRequested = true;

@@ -19,18 +19,18 @@ import java.util.Optional;
  * Checks the rule: while nothing has failed, a connection ends only because its pod ends, and a new
  * connection fails only if the node port would fail too.
  *
- * <p>Clients arrive all the time and never hang up, so every connection that could exist does. A
- * connection belongs to the node that accepted it. It survives a move only if it is TCP and the
- * node rules pass its packets back to that node. The verdict does not use Herald's own forecast of
- * a move.
+ * <p>Clients connect continuously and never disconnect, so every possible combination of node, pod
+ * and kind of traffic has an open connection. A connection belongs to the node that accepted it. It
+ * survives a move only if it is TCP and the node rules pass its packets back to that node. The
+ * verdict does not use Herald's own forecast of a move.
  */
 final class Clients {
-  /** How long a client sends to a node that no longer answers ARP, at the least. */
+  /** The minimum time for which a client keeps sending to a node that no longer answers ARP. */
   private static final long ARP_CACHE = 30_000 * MS;
 
   private static final long NEVER = Long.MIN_VALUE / 2;
 
-  /** What a move can mean for the clients of an address without breaking the rule. */
+  /** The results of a move that do not violate the rule. */
   enum Outcome {
     NO_CONNECTIONS,
     CONNECTIONS_SURVIVE,
@@ -43,18 +43,19 @@ final class Clients {
      */
     LAST_LOCAL_POD,
     /**
-     * All pods were lost with their node, and the address follows their successors. With the node
-     * rules, TCP must survive that.
+     * All pods were lost with their node, and the address moves to the node of a replacement pod.
+     * With the node rules, TCP connections must survive that move.
      */
     PODS_LOST,
     /**
-     * The connection was opened while the plan was on its way, to a Service that had no serving pod
-     * or no such port as far as the allocator knew.
+     * The connection was opened before the new plan reached the nodes. When the allocator made that
+     * plan, it saw no serving pod or no such port, so it did not expect the connection.
      */
     LATE_PLAN,
     /**
-     * The connection was opened while the address had no owner, through the cached MAC address of a
-     * node that cannot get it back because it has no speaker or is excluded.
+     * The connection was opened while the address had no owner, because the client had cached the
+     * former owner's MAC address. That node cannot get the address back, because it has no speaker
+     * or is excluded.
      */
     FORMER_OWNER_AWAY
   }
@@ -151,8 +152,9 @@ final class Clients {
   }
 
   /**
-   * Allows an address to work later than a node port by the time that the news needs. That time
-   * starts once every speaker and the allocator run.
+   * Throws if an address fails for too long while a node port works. The permitted delay is the
+   * time for a pod's change to reach the allocator and for the resulting plan to reach the nodes.
+   * The delay counts only while the allocator and all speakers are running.
    */
   private void checkNewConnections(
       LoadBalancer service, Group group, boolean whole, Announcement last) {

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 final class Cluster extends VirtualTime {
   static final int MAX_NODES = 3;
 
-  /** The longest delay of a channel, in milliseconds. Each channel draws its own. */
+  /** The possible maximum delays in milliseconds. Each kind of channel gets one at random. */
   private static final List<Integer> LAGS = List.of(20, 20, 200, 2000);
 
   final boolean nodeRules = random.nextBoolean();

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the allocator knew and said when it gave an address a new owner.
+ * What the allocator knew, and whether it warned, when it gave an address a new owner.
  *
  * @param served the traffic of each Service at the address that had a serving pod, by its name
  * @param warned whether an event has said that the move disturbs clients

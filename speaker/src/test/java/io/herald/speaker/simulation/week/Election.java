@@ -34,7 +34,8 @@ final class Election {
   void started(Host host) {
     byAge.add(host);
     if (byAge.size() == 1) {
-      // The speaker founds a cluster, which has its plan and no reports of earlier speakers.
+      // The speaker starts a new cluster, which has only this speaker's plan and no reports from
+      // earlier speakers.
       cluster.hosts.forEach(any -> any.presence = Host.Presence.UNKNOWN);
       published = host.plan;
       elect(true);

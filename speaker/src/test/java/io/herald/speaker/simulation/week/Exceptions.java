@@ -11,11 +11,12 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Decides whether the rule has an exception for a move that cuts a connection of one Service. A
- * cause counts until the nodes must have learned that it is over.
+ * Decides whether the rule has an exception for a move that cuts a connection of one Service. The
+ * cause of an exception still counts for {@link Cluster#reactionTime} after it has ended, because
+ * the nodes may act on outdated information for that long.
  */
 final class Exceptions {
-  /** How long after the successors of lost pods got their first client the address may follow. */
+  /** The maximum age of a connection to a replacement pod that a move to its node may cut. */
   private static final long FOLLOWS_LOST_PODS = 120_000 * MS;
 
   private final Cluster cluster;
@@ -27,7 +28,7 @@ final class Exceptions {
   private final long[] preferred = never();
   private final long[] lackedSpeaker = never();
 
-  /** Whether all pods were lost with their nodes, and none of their successors has ended yet. */
+  /** Whether all pods were lost with their nodes, and no replacement pod has ended yet. */
   private boolean podsLost;
 
   Exceptions(Cluster cluster, LoadBalancer service) {
@@ -65,7 +66,10 @@ final class Exceptions {
     podsLost = false;
   }
 
-  /** Returns the exception that applies to all Services at the address, if this one has any. */
+  /**
+   * Returns an exception that this Service causes, if there is one. It applies to the connections
+   * of all Services that share the address.
+   */
   Optional<Outcome> forAddress(Announcement from, Announcement to) {
     long recently = cluster.now - cluster.reactionTime();
     if (from.state() == Lan.State.LOST || to.decision().isEmpty()) {

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tracks the node that gets each address's packets. It stands for the announcers: a node announces
- * as soon as its own copy of the plan says so, the higher epoch wins, and a hand-over leaves no
- * gap.
+ * Tracks the node that gets each address's packets. It replaces the real announcers: a node
+ * announces as soon as its own copy of the plan says so, the higher epoch wins, and a hand-over
+ * leaves no gap.
  */
 final class Lan {
   /** The time in which the speakers notice that a node has lost power. */
@@ -27,7 +27,7 @@ final class Lan {
     ANSWERED,
     /** Nobody answers ARP. Clients that have cached the node's MAC address still send to it. */
     WITHDRAWN,
-    /** The node has lost power since, so the clients have given it up. */
+    /** The announcing node has lost power, so clients no longer send to it. */
     LOST
   }
 
@@ -104,7 +104,7 @@ final class Lan {
     }
   }
 
-  /** Returns whether the announcing node has failed, or the node that it should hand over to. */
+  /** Returns whether either the announcing node or its planned successor has failed. */
   private boolean isOrphaned(Assignment planned) {
     Announcement last = of(planned.address());
     return last != null

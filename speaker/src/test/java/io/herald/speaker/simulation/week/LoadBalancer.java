@@ -9,7 +9,7 @@ import java.util.Set;
 
 /** A Service of the type LoadBalancer, with its EndpointSlices. */
 final class LoadBalancer {
-  /** What a client can have with a pod. */
+  /** The kinds of traffic between a client and a pod. */
   enum Traffic {
     TCP,
     UDP,

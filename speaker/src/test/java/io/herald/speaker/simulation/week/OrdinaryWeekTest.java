@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that Herald breaks no connection while nothing is broken. The seeds are fixed unless
- * others are requested ({@link FixedSeeds}). {@code -Dsimulation.weeks=N} runs more seeds, or a
- * single one. A failure prints its seed and the timeline.
+ * others are requested ({@link FixedSeeds}). {@code -Dsimulation.weeks=N} sets the number of seeds.
+ * A failure prints its seed and the timeline.
  */
 @Tag("simulation")
 @Tag("slow")
@@ -29,7 +29,8 @@ class OrdinaryWeekTest {
     }
     print("ordinary weeks: %d seeds from %d; moves: %s".formatted(seeds, first, moves));
 
-    // A planner that never moved an address would keep the rule too.
+    // The test also requires moves, because a planner that never moved an address would satisfy the
+    // rule too.
     if (seeds >= SEEDS) {
       assertThat(moves)
           .containsKeys(

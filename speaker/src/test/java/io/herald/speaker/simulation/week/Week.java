@@ -34,7 +34,10 @@ public final class Week {
     COLD_START
   }
 
-  /** Long enough for the nodes to boot, or for a pod to end and the planner to wait after that. */
+  /**
+   * The time without steps at the start and end of a run. It lets the nodes boot, or lets a pod end
+   * and the planner's subsequent delay expire.
+   */
   private static final long QUIET = 45_000 * MS;
 
   private final Cluster cluster;
@@ -45,7 +48,7 @@ public final class Week {
     this.kinds = kinds;
   }
 
-  /** Runs one seed, and returns what its moves have meant for the clients. */
+  /** Runs one seed, and returns the outcome of each move for the clients. */
   public static List<Clients.Outcome> simulate(long seed) {
     Cluster cluster = new Cluster(seed);
     try {
@@ -79,7 +82,7 @@ public final class Week {
 
   private void take(Step step) {
     cluster.note("*", step.name());
-    // Half of the steps concern the first Service, so that they often meet.
+    // Half of the steps concern the first Service, so that they often overlap on one Service.
     LoadBalancer service =
         cluster.oneIn(2) ? cluster.services.get(0) : cluster.any(cluster.services);
     Deployment app = service.selected;
