@@ -190,11 +190,22 @@ public final class LocalTraffic {
     return snapshot.withEndpoints(endpoints);
   }
 
+  /**
+   * Returns whether the checked node may own an address of the Service. Any node may if the Service
+   * can share an address but shows none yet, because the plan can have its address before the watch
+   * delivers the status.
+   */
   private static boolean concernsOwner(ProxyCheck check, ClusterSnapshot snapshot, Plan plan) {
     return Stream.ofNullable(snapshot.services().get(check.service()))
-        .flatMap(service -> service.ingress().stream())
-        .flatMap(address -> plan.assignment(address).flatMap(Assignment::lastOwner).stream())
-        .anyMatch(check.node()::equals);
+        .anyMatch(
+            service ->
+                service.ingress().isEmpty()
+                    ? !service.sharingKey().isEmpty()
+                    : service.ingress().stream()
+                        .flatMap(
+                            address ->
+                                plan.assignment(address).flatMap(Assignment::lastOwner).stream())
+                        .anyMatch(check.node()::equals));
   }
 
   private Endpoints without(ProxyCheck check, Endpoints all) {

@@ -17,6 +17,7 @@ import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
+import io.herald.model.testing.ServiceBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,6 +144,19 @@ class LocalTrafficTest {
 
     assertThat(withoutUnverified(both).readyNodes()).containsExactly("b");
     assertThat(traffic.withoutUnverified(both, plan)).isEqualTo(both);
+  }
+
+  @Test
+  void serviceThatIsAboutToShareAnAddress_keepsAllItsNodes() {
+    see(cluster(List.of(), List.of()));
+    var guest = ServiceBuilder.service(LOCAL.key().name()).local().sharing("k").build();
+    var both =
+        cluster(List.of("a", "b"), List.of("a", "b")).withServices(Map.of(guest.key(), guest));
+    see(both).stream()
+        .filter(check -> check.node().equals("b"))
+        .forEach(check -> traffic.recordAnswer(check, true, 0));
+
+    assertThat(withoutUnverified(both).readyNodes()).containsExactly("a", "b");
   }
 
   @Test
