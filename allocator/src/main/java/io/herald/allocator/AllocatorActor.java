@@ -488,6 +488,7 @@ final class AllocatorActor {
         RoutingResult routes = reconciler.routeOverBgp(pass, addresses);
         Optional<ServiceReconciler.Placed> owners =
             reconciler.chooseOwners(pass, addresses, routes);
+        owners.ifPresent(placed -> scheduleOwnersWithoutSpeaker(pass, placed));
         reconciler.writeConditions(pass, addresses, owners);
         outcome = reconciler.summarize(pass, addresses, routes, owners);
         updateDhcpLeases(pass);
@@ -604,6 +605,18 @@ final class AllocatorActor {
    */
   private void scheduleSharingConflicts(ServiceReconciler.Pass pass) {
     if (pass.mayAllocate() && reconciler.hasDeferredConflicts()) {
+      schedule.requestLater();
+    }
+  }
+
+  /**
+   * Requests a later allocation pass if the plan has changed while a speaker is down. An address
+   * that has just lost its owner can go to that speaker's node only in the next plan.
+   */
+  private void scheduleOwnersWithoutSpeaker(
+      ServiceReconciler.Pass pass, ServiceReconciler.Placed placed) {
+    if (!pass.speakers().missingOnLiveNodes().isEmpty()
+        && !placed.input().previous().version().equals(pass.planner().plan().version())) {
       schedule.requestLater();
     }
   }

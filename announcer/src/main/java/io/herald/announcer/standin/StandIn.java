@@ -105,7 +105,9 @@ public final class StandIn {
    * call this method again, or {@link Long#MAX_VALUE} if there is no such node.
    */
   public long pump(Collection<? extends Port> ports, long now) {
-    return prober.pump(ports, now);
+    long next = prober.pump(ports, now);
+    responder.announceNewAddresses(ports);
+    return next;
   }
 
   /**

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -42,6 +44,9 @@ final class StandInResponder {
    */
   private static final int MAX_RECENT_REPLIES = 4;
 
+  /** The most addresses that are announced at a time, because of the switch's ARP rate limit. */
+  private static final int MAX_ANNOUNCEMENTS = 4;
+
   /**
    * The shortest time between two reports of a takeover of one address. Each report causes a log
    * line and an actor message, and any host on the network can forge the frames.
@@ -49,6 +54,14 @@ final class StandInResponder {
   static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
   private final Map<IpAddress, Long> reportedAt = new ConcurrentHashMap<>();
+
+  /**
+   * The addresses that a node has got while its speaker was down, and that clients have not been
+   * told of.
+   */
+  private final Set<IpAddress> toAnnounce = ConcurrentHashMap.newKeySet();
+
+  private volatile Set<ProbedNode> known = Set.of();
   private final LongSupplier nanoTime;
 
   final RecentRequests recent;
@@ -82,9 +95,50 @@ final class StandInResponder {
   }
 
   void update(Collection<ProbedNode> nodes) {
+    Map<IpAddress, ProbedNode> before = owners;
     owners = byAddress(nodes, StandInTarget::addresses);
+    owners.forEach(
+        (address, node) -> {
+          if (known.contains(node) && before.get(address) != node) {
+            toAnnounce.add(address);
+          }
+        });
+    toAnnounce.retainAll(owners.keySet());
+    known = Set.copyOf(nodes);
     successors = byAddress(nodes, StandInTarget::newClients);
     reportedAt.keySet().retainAll(owners.keySet());
+  }
+
+  /**
+   * Sends gratuitous ARP or NDP for a few of the addresses that a node has got while its speaker
+   * was down, because clients would otherwise keep the former owner's MAC address. Only the first
+   * speaker of each {@link ProbeTurn} group sends, so that the number of frames does not grow with
+   * the cluster.
+   */
+  void announceNewAddresses(Collection<? extends Port> ports) {
+    int left = MAX_ANNOUNCEMENTS;
+    for (Iterator<IpAddress> all = toAnnounce.iterator(); all.hasNext() && left > 0; ) {
+      IpAddress address = all.next();
+      ProbedNode node = owners.get(address);
+      if (node == null || node.target.turn().rank() > 0 || announcedHere.test(address)) {
+        all.remove();
+      } else if (ports.stream().filter(port -> announce(port, node, address)).count() > 0) {
+        all.remove();
+        left--;
+      }
+    }
+  }
+
+  private static boolean announce(Port port, ProbedNode node, IpAddress address) {
+    return node.mac(port, address)
+        .map(
+            mac ->
+                address.isIpv4()
+                    ? ArpPacket.gratuitousRequest(mac, address)
+                    : NeighborAdvertisement.unsolicited(
+                        mac, port.advertisementSource(address), address))
+        .map(frame -> port.send(frame.from(port.mac()).encode()))
+        .orElse(false);
   }
 
   private static Map<IpAddress, ProbedNode> byAddress(

@@ -179,6 +179,47 @@ class NodeFailuresIT {
     }
   }
 
+  /** The client has the first node's MAC address, and only a gratuitous frame can replace it. */
+  @ParameterizedTest
+  @CsvSource({"IPv4", "IPv6"})
+  void onlyPodMovesToANodeWhoseSpeakerIsDown_addressWithPolicyLocalFollows(String family) {
+    var first = lab.nodes().get(1);
+    var second = lab.nodes().get(2);
+    cluster.configure(POD.formatted(first));
+    cluster.configure(SERVICE.formatted("Local", family, Cluster.PORT));
+    var address = cluster.serve("web");
+    cluster.expect().awaitPage(address, Cluster.PORT);
+    var client = lab.clientHost().namespace();
+    try {
+      var logged = reportsOfMissing(second);
+      lab.speaker(second).kill();
+      Lab.poll(
+          "the allocator to miss the speaker",
+          TIMEOUT,
+          () -> Optional.of(reportsOfMissing(second)).filter(count -> count > logged));
+      cluster.configure(POD.formatted(second));
+      lab.api().delete("v1", "Pod", "default", "web-" + first);
+
+      Lab.poll(
+          "the client to learn the MAC address of " + second,
+          TIMEOUT,
+          () ->
+              Optional.of(client.run("ip", "neigh", "show", address).output())
+                  .filter(entry -> entry.contains(second.host().addresses().mac())));
+      cluster.expect().awaitPage(address, Cluster.PORT);
+    } finally {
+      lab.speaker(second).start();
+    }
+    assertThat(cluster.awaitOneAnswerer(address)).isEqualTo(second);
+  }
+
+  private long reportsOfMissing(Node missing) {
+    return lab.nodes().stream()
+        .flatMap(node -> cluster.log(node).lines())
+        .filter(line -> line.contains("unreachable speakers keep") && line.contains(missing.name()))
+        .count();
+  }
+
   @Test
   void serviceThatHasNeverAnsweredThroughItsOwner_isReported_andItsAddressStays() {
     var other = lab.nodes().get(1);

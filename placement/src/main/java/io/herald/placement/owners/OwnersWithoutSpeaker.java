@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * <p>Other speakers answer ARP and NDP on behalf of such a node, so its addresses count as
  * announced. No standby takes over from a live node, so the plan itself must move an address that
  * the node should no longer have, for example because the Service's last pod there is gone or the
- * Node is not Ready.
+ * Node is not Ready. Such a node also gets an address that no node with a speaker may announce, as
+ * when the only pod of a Service with the policy {@code Local} has moved there.
  *
  * <p>An owner with the label {@code herald.io/retiring} leaves the address's new clients to its
  * first standby. That node remains the first standby while its speaker is down, because it already
@@ -62,7 +63,18 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
         input.previous().assignments().values().stream()
             .filter(old -> old.successor().map(Candidate::node).filter(nodes::contains).isPresent())
             .toList();
-    if (affectedAssignments.isEmpty() && retiring.isEmpty()) {
+    List<Assignment> unowned =
+        withUnreachableOwners.plan().assignments().values().stream()
+            .filter(planned -> !nodes.isEmpty() && planned.owner().isEmpty())
+            .filter(
+                planned ->
+                    input
+                        .previous()
+                        .assignment(planned.address())
+                        .filter(OwnersWithoutSpeaker::isWithdrawn)
+                        .isPresent())
+            .toList();
+    if (affectedAssignments.isEmpty() && retiring.isEmpty() && unowned.isEmpty()) {
       return new OwnersWithoutSpeaker(withUnreachableOwners, placed.plan());
     }
     PlacementResult withDownSpeakers =
@@ -100,6 +112,22 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
         moved.addAll(planned.services());
       }
     }
+    for (Assignment planned : unowned) {
+      IpAddress address = planned.address();
+      Assignment next = withDownSpeakers.plan().assignment(address).orElseThrow();
+      if (nodes.contains(owner(next)) && !next.unready()) {
+        plan.put(address, next);
+        observedPlan.put(address, next);
+        explanations.put(address, withDownSpeakers.explanations().get(address));
+        addresses.compute(address, (key, before) -> withDownSpeakers.unannounced().get(key));
+        planned
+            .services()
+            .forEach(
+                service ->
+                    services.compute(
+                        service, (key, before) -> withDownSpeakers.unannouncedServices().get(key)));
+      }
+    }
     for (Assignment old : retiring) {
       withDownSpeakers
           .plan()
@@ -129,6 +157,15 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
             event ->
                 services.contains(
                     new ServiceKey(event.regarding().namespace(), event.regarding().name())));
+  }
+
+  /**
+   * Returns whether an address was announced before, and has no owner now. Only such an address can
+   * go to a node without a speaker: a new one must be probed for first, and an owner hands over
+   * only to a speaker.
+   */
+  private static boolean isWithdrawn(Assignment planned) {
+    return planned.owner().isEmpty() && !planned.formerOwners().isEmpty();
   }
 
   private static boolean isSpread(Assignment planned, PlacementInput input) {

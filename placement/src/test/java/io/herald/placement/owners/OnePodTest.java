@@ -317,6 +317,21 @@ class OnePodTest {
     play("60:a1+b1:a");
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, b", "false, nobody"})
+  void onlyLocalPod_movesToANodeWhoseSpeakerIsDown_addressFollows_ifTheNodeIsAlive(
+      boolean alive, String owner) {
+    create("local");
+    play("0:a1:a");
+    if (alive) {
+      site.speakersDown.add(site.speakers.get("b"));
+    }
+    site.dies("b").missing.add("b");
+
+    play("60:a1!+b1:a 61:b1:nobody 62:b1:" + owner + " 70:b1:" + owner);
+    assertThat(site.silence()).hasSize(alive ? 0 : 1);
+  }
+
   @Test
   void startingPods_doNotTakeTheAddressFromThePreferredNode() {
     site.service(service("s").annotation("herald.io/preferred-node", "c"), VIP);
