@@ -852,7 +852,6 @@
             <configuration>
               <systemPropertyVariables>
                 <simulation.seeds>3</simulation.seeds>
-                <simulation.weeks>200</simulation.weeks>
                 <convergence.seeds>30</convergence.seeds>
               </systemPropertyVariables>
             </configuration>
