@@ -132,7 +132,8 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
                 Map.of(),
                 service.exposure().restricted(),
                 List.of(),
-                service.exposure().selector()),
+                service.exposure().selector(),
+                service.exposure().probed()),
             Map.of(),
             Omissions.OVER_BUDGET));
   }

@@ -120,6 +120,10 @@ final class ServiceReader {
     List<ServicePort> ports =
         shares || annotations.containsKey(ServiceAnnotation.SPREAD.key()) ? ports(spec) : List.of();
     var omissions = new Omissions(!Labels.fit(labels), ports.size() > ServicePort.MAX_PORTS, false);
+    Exposure exposure = loadBalancer ? exposure(metadata, spec) : Exposure.NONE;
+    boolean probed =
+        !"false"
+            .equalsIgnoreCase(annotations.getOrDefault(ServiceAnnotation.PROBE.key(), "").strip());
     return new Service(
         key,
         Json.text(metadata, "uid"),
@@ -143,9 +147,9 @@ final class ServiceReader {
         conditions(status),
         relevant && "PreferSameNode".equals(Json.text(spec, "trafficDistribution")),
         announcesForeign ? externalIps(spec) : List.of(),
-        relevant || key.equals(ServiceKey.API_SERVER) ? probePort(metadata, spec) : 0,
+        probed && (relevant || key.equals(ServiceKey.API_SERVER)) ? probePort(metadata, spec) : 0,
         hasAffinity(spec),
-        loadBalancer ? exposure(metadata, spec) : Exposure.NONE,
+        probed ? exposure : exposure.withoutProbes(),
         loadBalancer ? ServiceAnnotations.ineffective(object) : ServiceAnnotations.ignored(object),
         omissions);
   }

@@ -273,6 +273,26 @@ class ServiceReaderTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "LoadBalancer, false, false",
+    "LoadBalancer, ' False ', false",
+    "ClusterIP, false, false",
+    "LoadBalancer, true, true",
+    "LoadBalancer, no, true",
+    "LoadBalancer, '', true",
+  })
+  void probeAnnotation_exemptsTheServiceOnlyIfFalse(String type, String value, boolean probed) {
+    String json =
+        "{'metadata':{'annotations':{'herald.io/announce-foreign':'true','herald.io/probe':'%s'}},"
+            + "'spec':{'type':'%s','ports':[{'port':80}]}}";
+
+    Service service = service(json.formatted(value, type));
+
+    assertThat(service.exposure().probed()).isEqualTo(probed);
+    assertThat(service.probePort()).isEqualTo(probed ? 80 : 0);
+  }
+
+  @ParameterizedTest
   @CsvSource({"default, kubernetes, 443", "default, web, 0", "tenant, kubernetes, 0"})
   void clusterIpService_hasProbePortOnlyIfItIsApiServerService(
       String namespace, String name, int port) {

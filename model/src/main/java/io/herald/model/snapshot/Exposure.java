@@ -14,9 +14,15 @@ import java.util.Map;
  * @param restricted whether the Service has {@code loadBalancerSourceRanges}
  * @param sourceRanges the first {@link #MAX_RANGES} of those ranges
  * @param selector a hash of the pod selector, which shows when the selector changes
+ * @param probed whether probes may reach the Service's pods, which {@code herald.io/probe: "false"}
+ *     forbids
  */
 public record Exposure(
-    Map<Long, ServicePort> ports, boolean restricted, List<Cidr> sourceRanges, long selector) {
+    Map<Long, ServicePort> ports,
+    boolean restricted,
+    List<Cidr> sourceRanges,
+    long selector,
+    boolean probed) {
   public static final int MAX_PORTS = 32;
   public static final int MAX_RANGES = 32;
   public static final Exposure NONE = new Exposure(Map.of(), false, List.of());
@@ -26,8 +32,18 @@ public record Exposure(
     sourceRanges = List.copyOf(sourceRanges);
   }
 
-  /** Creates the exposure of a Service without a selector. */
+  /** Creates the exposure of a Service that may be probed. */
+  public Exposure(
+      Map<Long, ServicePort> ports, boolean restricted, List<Cidr> sourceRanges, long selector) {
+    this(ports, restricted, sourceRanges, selector, true);
+  }
+
+  /** Creates the exposure of a Service that has no selector and may be probed. */
   public Exposure(Map<Long, ServicePort> ports, boolean restricted, List<Cidr> sourceRanges) {
     this(ports, restricted, sourceRanges, 0);
+  }
+
+  public Exposure withoutProbes() {
+    return new Exposure(ports, restricted, sourceRanges, selector, false);
   }
 }

@@ -32,7 +32,7 @@ import java.util.Optional;
  * @param externalIps the {@code spec.externalIPs} if the Service asks Herald to announce them, and
  *     otherwise empty
  * @param probePort the first TCP port, which the forwarding check may probe. It is 0 if there is
- *     none, or if the Service has source ranges or session affinity
+ *     none, or if the Service has source ranges or session affinity, or is exempt from probes
  * @param clientAffinity whether {@code spec.sessionAffinity} is {@code ClientIP}
  * @param ineffective a few of the annotations and labels that look like requests to Herald but have
  *     no effect, by their field paths

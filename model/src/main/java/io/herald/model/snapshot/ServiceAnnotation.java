@@ -23,6 +23,8 @@ public enum ServiceAnnotation {
   SPREAD("herald.io/spread"),
   /** Asks for a virtual MAC address, which moves between nodes with the Service's address. */
   VIRTUAL_MAC("herald.io/virtual-mac"),
+  /** Exempts the Service from every probe that reaches its pods, if the value is "false". */
+  PROBE("herald.io/probe"),
   /**
    * Asks Herald to announce addresses that it did not allocate: those in {@code spec.externalIPs},
    * and those from the controller of another load-balancer class. It applies to Services of every
