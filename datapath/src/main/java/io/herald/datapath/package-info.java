@@ -1,6 +1,6 @@
 /**
  * Loads the node rules, which are Herald's nftables rules, into the kernel and keeps them current.
- * Start reading at {@link io.herald.datapath.features.NodeRules}.
+ * Start reading at {@link io.herald.datapath.NodeRules}.
  */
 @NullMarked
 package io.herald.datapath;

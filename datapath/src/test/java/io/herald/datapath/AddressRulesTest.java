@@ -3,10 +3,11 @@ package io.herald.datapath;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.datapath.features.AddressRules;
-import io.herald.datapath.features.FakeNetwork;
-import io.herald.datapath.features.SilentPodDetector;
-import io.herald.datapath.rules.DetourRules;
+import io.herald.datapath.kernel.FakeNft;
+import io.herald.datapath.kernel.Nft;
+import io.herald.datapath.local.FakeNetwork;
+import io.herald.datapath.pods.SilentPodDetector;
+import io.herald.datapath.pods.script.DetourRules;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
@@ -81,7 +82,7 @@ class AddressRulesTest {
   void eachPart_isTriedOnItsOwn_unlessItIsOffOrASpeakerLacksTheOverlay(
       boolean skip, boolean ping, boolean macs, boolean allHaveOverlay, String tried) {
     Nft refusing =
-        new Nft(
+        FakeNft.running(
             (script, arguments) -> {
               if (script.contains("add rule")) {
                 throw new IOException("refused");
@@ -128,7 +129,7 @@ class AddressRulesTest {
         AddressRules.start(
             "a",
             options,
-            new Nft((script, arguments) -> ""),
+            FakeNft.running((script, arguments) -> ""),
             new IdleWire(),
             new FakeNetwork(),
             idleDetector())) {
@@ -157,7 +158,7 @@ class AddressRulesTest {
     reports.put("a", reports.get("a").withChecks(Optional.empty(), calico));
     var scripts = new StringBuffer();
     var nft =
-        new Nft(
+        FakeNft.running(
             (script, arguments) -> {
               scripts.append(script);
               return "";
@@ -176,6 +177,10 @@ class AddressRulesTest {
 
   private static SilentPodDetector idleDetector() {
     return new SilentPodDetector(
-        "a", true, new Nft((script, arguments) -> ""), (pod, port) -> Optional.empty(), pods -> {});
+        "a",
+        true,
+        FakeNft.running((script, arguments) -> ""),
+        (pod, port) -> Optional.empty(),
+        pods -> {});
   }
 }

@@ -8,7 +8,7 @@ import io.herald.bootstrap.downing.DowningRule;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.settings.SettingsException;
 import io.herald.bootstrap.settings.SettingsLoader;
-import io.herald.datapath.rules.DeadPodResets;
+import io.herald.datapath.pods.ledger.DeadPodResets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
@@ -106,7 +106,7 @@ class TimingRulesTest {
         before(
             setting("node-rules.silent-node-timeout")
                 .plus(constant("placement.spread.SpreadPlanner.LISTING_MARGIN")),
-            constant("datapath.rules.Schema.RULES_LEASE"),
+            constant("datapath.connections.script.Schema.RULES_LEASE"),
             "The node rules outlast the longest wait for a silent node."),
         notAfter(
             setting("node-rules.silent-node-timeout"),
@@ -114,7 +114,7 @@ class TimingRulesTest {
             "Connections to a node's pods wait at least as long as those through the node."),
         before(
             takeoverTime().plus(deadPodWait()),
-            constant("datapath.rules.DeadPodResets.REMEMBERED_FOR"),
+            constant("datapath.pods.ledger.DeadPodResets.REMEMBERED_FOR"),
             "A dead node's pods are still known when the connections to them are reset."));
   }
 
@@ -122,29 +122,29 @@ class TimingRulesTest {
   Stream<DynamicTest> silentPods() {
     return check(
         before(
-            constant("datapath.features.SilentPodDetector.IDLE_INTERVAL"),
-            constant("datapath.rules.SampleRules.LIFETIME"),
+            constant("datapath.pods.SilentPodDetector.IDLE_INTERVAL"),
+            constant("datapath.pods.script.SampleRules.LIFETIME"),
             "An idle speaker reads a sampled SYN before the kernel forgets it."),
         before(
-            constant("datapath.features.SilentPodDetector.IDLE_INTERVAL"),
-            constant("datapath.features.SilentPodDetector.LEASE"),
+            constant("datapath.pods.SilentPodDetector.IDLE_INTERVAL"),
+            constant("datapath.pods.SilentPodDetector.LEASE"),
             "An idle speaker renews the sampling rules before they expire."),
         before(
-            constant("datapath.features.SilentPodDetector.OVERDUE"),
-            constant("datapath.features.SilentPodDetector.TIMEOUT"),
+            constant("datapath.pods.SilentPodDetector.OVERDUE"),
+            constant("datapath.pods.SilentPodDetector.TIMEOUT"),
             "The probes of a pod can start before a client's SYN counts as unanswered."),
         before(
-            constant("datapath.features.SilentPodDetector.TIMEOUT")
-                .plus(constant("datapath.features.SilentPodDetector.BUSY_INTERVAL")),
-            constant("datapath.rules.PodHistory.SLOW_INTERVAL"),
+            constant("datapath.pods.SilentPodDetector.TIMEOUT")
+                .plus(constant("datapath.pods.SilentPodDetector.BUSY_INTERVAL")),
+            constant("datapath.pods.silence.PodHistory.SLOW_INTERVAL"),
             "A probe of a silent pod has its result before the next one is sent."),
         before(
-            constant("datapath.rules.SkipDelay.MAX_DELAY"),
-            constant("datapath.rules.SilentPods.CLIENT_EVIDENCE"),
+            constant("datapath.pods.silence.SkipDelay.MAX_DELAY"),
+            constant("datapath.pods.silence.SilentPods.CLIENT_EVIDENCE"),
             "A client's missed SYN still counts when its pod may be skipped again."),
         before(
                 takeoverTime(),
-                constant("datapath.rules.SilentPods.REPORT_DELAY"),
+                constant("datapath.pods.silence.SilentPods.REPORT_DELAY"),
                 "A dead node is reported as such, and not as a set of silent pods.")
             .unless("liveness.hello-deadline=max", "liveness.takeover-delay=max"));
   }
@@ -199,15 +199,15 @@ class TimingRulesTest {
             "Addresses leave a node without a speaker before its last report expires."),
         before(
             untilMove,
-            constant("datapath.rules.Schema.RULES_LEASE"),
+            constant("datapath.connections.script.Schema.RULES_LEASE"),
             "A node passes packets on for as long as a stand-in attracts them to it."),
         before(
             untilMove,
-            constant("datapath.rules.MacRules.ACCEPTANCE"),
+            constant("datapath.local.script.MacRules.ACCEPTANCE"),
             "A node accepts its virtual MAC addresses for as long as a stand-in answers with them."),
         before(
             untilMove,
-            constant("datapath.features.GatewayTable.LEASE"),
+            constant("datapath.local.GatewayTable.LEASE"),
             "The gateway rules work for as long as a stand-in attracts traffic to their node."),
         before(
             killedAfter("livenessProbe").plus(constant("speaker.status.SpeakerPod.START_TIME")),
@@ -472,7 +472,8 @@ class TimingRulesTest {
     return setting("node-rules.silent-node-timeout")
         .map(
             timeout ->
-                (Duration) field("datapath.rules.DeadPodResets.wait", new DeadPodResets(timeout)));
+                (Duration)
+                    field("datapath.pods.ledger.DeadPodResets.wait", new DeadPodResets(timeout)));
   }
 
   private static Term manyLost() {

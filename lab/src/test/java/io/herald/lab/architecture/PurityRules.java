@@ -43,7 +43,7 @@ final class PurityRules {
     "io.herald.health.liveness..",
     "io.herald.health.deadnodes.verdict..",
     "io.herald.announcer.takeover..",
-    "io.herald.datapath.rules..",
+    "io.herald.datapath.*.*..",
     "io.herald.dynamicpools.dhcp..",
     "io.herald.dynamicpools.prefix..",
     "io.herald.dynamicpools.tracking..",
@@ -88,6 +88,21 @@ final class PurityRules {
           .orShould()
           .dependOnClassesThat()
           .areAssignableTo(Thread.class);
+
+  /**
+   * In the datapath module, each subject's package does the I/O. Its subpackages hold either the
+   * nftables text or the decisions.
+   */
+  @ArchTest
+  static final ArchRule datapathDecisions_knowNoNftablesText =
+      noClasses()
+          .that()
+          .resideInAPackage("io.herald.datapath.*.*..")
+          .and()
+          .resideOutsideOfPackage("..script..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.herald.datapath..script..");
 
   /** The time is passed as an argument, so that tests can control it. */
   @ArchTest

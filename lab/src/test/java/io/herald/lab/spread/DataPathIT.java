@@ -7,9 +7,9 @@ import static io.herald.lab.spread.SpreadNetwork.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.datapath.ConnectionRules;
-import io.herald.datapath.Nft;
-import io.herald.datapath.rules.Ruleset;
+import io.herald.datapath.connections.ConnectionRules;
+import io.herald.datapath.kernel.Nft;
+import io.herald.datapath.kernel.script.Template;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
@@ -285,7 +285,7 @@ class DataPathIT {
     assertThat(tables()).contains("herald-spread-2").doesNotContain("herald-spread-1");
 
     new Nft(network.node("a").inside(List.of("nft")))
-        .apply(Ruleset.deletion(Set.of("netdev herald-spread-2", "ip herald-spread-2")));
+        .apply(Template.deletion(Set.of("netdev herald-spread-2", "ip herald-spread-2")));
     await()
         .atMost(TIMEOUT)
         .until(() -> !paths.get("a").traffic().isEmpty() && tables().contains("herald-spread-1"));

@@ -4,8 +4,8 @@ import static io.herald.lab.spread.SpreadNetwork.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.datapath.ConnectionRules;
-import io.herald.datapath.Nft;
+import io.herald.datapath.connections.ConnectionRules;
+import io.herald.datapath.kernel.Nft;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;

@@ -2,7 +2,7 @@ package io.herald.cluster.spread;
 
 import io.herald.cluster.spread.Results.Value;
 import io.herald.cluster.spread.Target.Policy;
-import io.herald.datapath.rules.GatewayRules;
+import io.herald.datapath.local.script.GatewayRules;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.probe.Client;
 import io.herald.lab.probe.Observer;

@@ -1,7 +1,7 @@
 package io.herald.cluster.spread;
 
 import io.herald.cluster.RealCluster;
-import io.herald.datapath.rules.GatewayRules;
+import io.herald.datapath.local.script.GatewayRules;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Host;

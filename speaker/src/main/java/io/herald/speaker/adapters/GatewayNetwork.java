@@ -1,7 +1,7 @@
 package io.herald.speaker.adapters;
 
 import io.herald.announcer.wire.Wire;
-import io.herald.datapath.features.Gateways;
+import io.herald.datapath.local.Gateways;
 import io.herald.health.neighbor.KernelNeighborTable;
 import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NodeIdentity;

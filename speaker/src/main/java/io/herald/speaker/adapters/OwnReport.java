@@ -12,7 +12,7 @@ import io.herald.actors.replication.Members;
 import io.herald.actors.replication.ReplicationActors;
 import io.herald.announcer.takeover.DebouncedLinks;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.datapath.features.NodeRules;
+import io.herald.datapath.NodeRules;
 import io.herald.health.NodeChecks;
 import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.net.Cidr;

@@ -1,7 +1,8 @@
 package io.herald.speaker.adapters;
 
 import io.herald.announcer.wire.Wire;
-import io.herald.datapath.rules.PathProbe;
+import io.herald.datapath.connections.routing.PathProbe;
+import io.herald.datapath.kernel.host.ProbeSource;
 import io.herald.model.spread.Ports;
 import io.herald.packets.frame.Endpoint;
 import io.herald.packets.frame.IpFrames;
@@ -46,7 +47,7 @@ public final class PathProbeSender implements Consumer<List<PathProbe>> {
     wire.sendRaw(
         probe.link(),
         mac -> {
-          var from = new Endpoint(mac, PathProbe.source(probe.address().family()), sourcePort);
+          var from = new Endpoint(mac, ProbeSource.of(probe.address().family()), sourcePort);
           var to = new Endpoint(probe.via(), probe.address(), probe.port().port());
           return probe.port().protocol().equals(Ports.UDP)
               ? IpFrames.emptyDatagram(from, to, probe.ttl())

@@ -5,7 +5,7 @@ import io.herald.actors.replication.ReplicationActors;
 import io.herald.announcer.ControllerCommand;
 import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.datapath.features.NodeRules;
+import io.herald.datapath.NodeRules;
 import io.herald.health.NodeChecks;
 import io.herald.health.NodeFailureDetector;
 import io.herald.model.plan.Plan;

@@ -1,7 +1,7 @@
 package io.herald.speaker.http;
 
-import io.herald.datapath.netlink.Conntrack;
-import io.herald.datapath.netlink.DirectRoutes;
+import io.herald.datapath.kernel.Conntrack;
+import io.herald.datapath.kernel.DirectRoutes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import java.io.IOException;

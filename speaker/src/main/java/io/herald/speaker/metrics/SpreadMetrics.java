@@ -1,7 +1,7 @@
 package io.herald.speaker.metrics;
 
-import io.herald.datapath.Shares.Share;
-import io.herald.datapath.features.AddressRules;
+import io.herald.datapath.AddressRules;
+import io.herald.datapath.connections.Shares.Share;
 import io.herald.model.noderules.SilentPod;
 import java.util.List;
 import java.util.Set;

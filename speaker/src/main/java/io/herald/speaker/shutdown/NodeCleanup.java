@@ -3,7 +3,7 @@ package io.herald.speaker.shutdown;
 import akka.Done;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.datapath.features.NodeRules;
+import io.herald.datapath.NodeRules;
 import io.herald.kubernetes.pods.StopReason;
 import io.herald.model.threads.Threads;
 import java.io.IOException;

@@ -20,7 +20,7 @@ import io.herald.actors.replication.TableReplica;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bgp.node.RoutingFollower;
 import io.herald.bootstrap.keys.SpeakerKeys;
-import io.herald.datapath.features.NodeRules;
+import io.herald.datapath.NodeRules;
 import io.herald.health.NodeFailureDetector;
 import io.herald.health.peers.SecretAgreement;
 import io.herald.model.plan.Plan;

@@ -2,8 +2,8 @@ package io.herald.speaker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.datapath.Shares.Share;
-import io.herald.datapath.Traffic;
+import io.herald.datapath.connections.Shares.Share;
+import io.herald.datapath.connections.Traffic;
 import io.herald.model.net.IpAddress;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,247 @@
+package io.herald.datapath.kernel;
+
+import static io.herald.datapath.kernel.Netlink.attribute;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.TcpConnection;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Reads and deletes the kernel's connection tracking entries through netlink, which needs {@code
+ * NET_ADMIN}. The numeric constants come from linux/netfilter/nfnetlink_conntrack.h.
+ */
+public final class Conntrack {
+  private static final int GET = 0x101;
+  private static final int DELETE = 0x102;
+  private static final int ORIGINAL = 1;
+  private static final int REPLY = 2;
+  private static final int STATUS = 3;
+  private static final int PROTOCOL_INFO = 4;
+  private static final int ZONE = 18;
+  private static final int TUPLE_IP = 1;
+  private static final int TUPLE_PROTOCOL = 2;
+  private static final int PROTOCOL_NUMBER = 1;
+  private static final int SOURCE_PORT = 2;
+  private static final int DESTINATION_PORT = 3;
+  private static final int IPV4_SOURCE = 1;
+  private static final int IPV6_SOURCE = 3;
+  private static final int TCP_INFO = 1;
+  private static final int TCP_STATE = 1;
+  private static final int ESTABLISHED = 3;
+  private static final int TIME_WAIT = 7;
+  private static final int SEEN_REPLY = 0x2;
+  private static final int ASSURED = 0x4;
+  private static final int AF_INET = 2;
+  private static final int AF_INET6 = 10;
+  private static final int MAX_REQUEST = 128;
+  private static final int TCP = 6;
+  private static final int UDP = 17;
+  private static final int FAMILY_HEADER = 4;
+
+  /**
+   * One connection tracking entry.
+   *
+   * @param destination the address to which the client sends
+   * @param port the port to which the client sends, or 0 if the protocol has none
+   * @param pod the destination after address translation
+   * @param answered whether a reply has been seen
+   * @param assured whether the flow has had repeated traffic in both directions, which for TCP
+   *     means that the handshake was completed
+   * @param open whether the entry is an established TCP connection, or another flow with repeated
+   *     traffic in both directions
+   */
+  public record Flow(
+      int protocol,
+      IpAddress client,
+      IpAddress destination,
+      int port,
+      IpAddress pod,
+      boolean answered,
+      boolean assured,
+      boolean open) {
+
+    public boolean isTcp() {
+      return protocol == TCP;
+    }
+
+    public boolean isUdp() {
+      return protocol == UDP;
+    }
+  }
+
+  private Conntrack() {}
+
+  /**
+   * Returns the conntrack entries of those connections that have one, without reading the whole
+   * table.
+   */
+  public static Map<TcpConnection, Flow> find(Collection<TcpConnection> connections)
+      throws IOException {
+    Map<TcpConnection, Flow> flows = new HashMap<>();
+    requestEach(
+        GET,
+        connections,
+        (connection, entry) -> flows.put(connection, flow(entry.position(FAMILY_HEADER))));
+    return flows;
+  }
+
+  /**
+   * Deletes the conntrack entries of those of these connections that are in the state TIME_WAIT.
+   */
+  public static void deleteIfClosed(Collection<TcpConnection> connections) throws IOException {
+    List<TcpConnection> closed = new ArrayList<>();
+    requestEach(
+        GET,
+        connections,
+        (connection, entry) -> {
+          ByteBuffer state =
+              attribute(entry.position(FAMILY_HEADER), PROTOCOL_INFO, TCP_INFO, TCP_STATE);
+          if (state.hasRemaining() && state.get() == TIME_WAIT) {
+            closed.add(connection);
+          }
+        });
+    delete(closed);
+  }
+
+  private static void requestEach(
+      int type,
+      Collection<TcpConnection> connections,
+      BiConsumer<TcpConnection, ByteBuffer> replies)
+      throws IOException {
+    if (connections.isEmpty()) {
+      return;
+    }
+    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+      for (TcpConnection connection : connections) {
+        kernel.request(
+            type,
+            Netlink.ACKNOWLEDGE,
+            selection(connection),
+            reply -> replies.accept(connection, reply));
+      }
+    }
+  }
+
+  /** Returns the body of a request that selects the entry of one connection. */
+  private static ByteBuffer selection(TcpConnection connection) {
+    boolean ipv4 = connection.source().isIpv4();
+    int source = ipv4 ? IPV4_SOURCE : IPV6_SOURCE;
+    ByteBuffer addresses = Netlink.buffer(MAX_REQUEST);
+    Netlink.putAttribute(addresses, source, ByteBuffer.wrap(connection.source().toBytes()));
+    Netlink.putAttribute(
+        addresses, source + 1, ByteBuffer.wrap(connection.destination().toBytes()));
+    ByteBuffer ports = Netlink.buffer(MAX_REQUEST);
+    Netlink.putAttribute(ports, PROTOCOL_NUMBER, ByteBuffer.wrap(new byte[] {TCP}));
+    Netlink.putAttribute(ports, SOURCE_PORT, port(connection.sourcePort()));
+    Netlink.putAttribute(ports, DESTINATION_PORT, port(connection.destinationPort()));
+    ByteBuffer tuple = Netlink.buffer(MAX_REQUEST);
+    Netlink.putAttribute(tuple, TUPLE_IP | Netlink.NESTED, addresses.flip());
+    Netlink.putAttribute(tuple, TUPLE_PROTOCOL | Netlink.NESTED, ports.flip());
+    ByteBuffer body =
+        Netlink.buffer(MAX_REQUEST).put((byte) (ipv4 ? AF_INET : AF_INET6)).position(FAMILY_HEADER);
+    Netlink.putAttribute(body, ORIGINAL | Netlink.NESTED, tuple.flip());
+    return body;
+  }
+
+  private static ByteBuffer port(int number) {
+    return ByteBuffer.allocate(Short.BYTES).putChar(0, (char) number);
+  }
+
+  public static void forEach(Consumer<Flow> consumer) throws IOException {
+    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+      dump(kernel, entry -> consumer.accept(flow(entry)));
+    }
+  }
+
+  /**
+   * Deletes the conntrack entries that match the predicate, and returns their number. Each one is
+   * deleted through a second socket while the table is read, because there can be millions.
+   */
+  public static int delete(Predicate<Flow> unwanted) throws IOException {
+    AtomicInteger count = new AtomicInteger();
+    try (Netlink reader = new Netlink(Netlink.NETFILTER);
+        Netlink writer = new Netlink(Netlink.NETFILTER)) {
+      dump(
+          reader,
+          entry -> {
+            if (unwanted.test(flow(entry))) {
+              delete(writer, entry);
+              count.incrementAndGet();
+            }
+          });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    return count.get();
+  }
+
+  /** Deletes the conntrack entries of these connections, without reading the whole table. */
+  public static void delete(Collection<TcpConnection> connections) throws IOException {
+    requestEach(DELETE, connections, (connection, reply) -> {});
+  }
+
+  private static void delete(Netlink kernel, ByteBuffer entry) {
+    try {
+      kernel.request(DELETE, Netlink.ACKNOWLEDGE, deletion(entry.get(0), entry), reply -> {});
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Passes the netlink message of each conntrack entry to the consumer, with the buffer positioned
+   * at the first attribute.
+   */
+  private static void dump(Netlink kernel, Consumer<ByteBuffer> entries) throws IOException {
+    kernel.request(
+        GET,
+        Netlink.DUMP,
+        Netlink.buffer(FAMILY_HEADER).putInt(0),
+        entry -> entries.accept(entry.position(FAMILY_HEADER)));
+  }
+
+  private static Flow flow(ByteBuffer entry) {
+    int source = entry.get(0) == AF_INET ? IPV4_SOURCE : IPV6_SOURCE;
+    int destination = source + 1;
+    int protocol =
+        Byte.toUnsignedInt(attribute(entry, ORIGINAL, TUPLE_PROTOCOL, PROTOCOL_NUMBER).get());
+    int status = attribute(entry, STATUS).getInt();
+    ByteBuffer port = attribute(entry, ORIGINAL, TUPLE_PROTOCOL, DESTINATION_PORT);
+    ByteBuffer tcpState = attribute(entry, PROTOCOL_INFO, TCP_INFO, TCP_STATE);
+    return new Flow(
+        protocol,
+        address(attribute(entry, ORIGINAL, TUPLE_IP, source)),
+        address(attribute(entry, ORIGINAL, TUPLE_IP, destination)),
+        port.hasRemaining() ? port.getChar() : 0,
+        address(attribute(entry, REPLY, TUPLE_IP, source)),
+        (status & SEEN_REPLY) != 0,
+        (status & ASSURED) != 0,
+        (status & ASSURED) != 0 && (!tcpState.hasRemaining() || tcpState.get() == ESTABLISHED));
+  }
+
+  private static IpAddress address(ByteBuffer value) {
+    return NfTables.address(
+        value, value.remaining() == Integer.BYTES ? IpFamily.IPV4 : IpFamily.IPV6);
+  }
+
+  private static ByteBuffer deletion(byte family, ByteBuffer entry) {
+    ByteBuffer body = Netlink.buffer(entry.limit()).put(family).position(FAMILY_HEADER);
+    Netlink.putAttribute(body, ORIGINAL | Netlink.NESTED, attribute(entry, ORIGINAL));
+    if (attribute(entry, ZONE).hasRemaining()) {
+      Netlink.putAttribute(body, ZONE, attribute(entry, ZONE));
+    }
+    return body;
+  }
+}

@@ -1,0 +1,141 @@
+package io.herald.datapath.kernel;
+
+import static io.herald.datapath.kernel.Netlink.attribute;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.MacAddress;
+import io.herald.model.net.TcpConnection;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Reads nftables state directly through netlink. It serves the queries that even an idle speaker
+ * repeats all the time, for which starting {@code nft} would cost too much CPU time. A table is
+ * named with its family, as in "ip filter". The numeric constants come from
+ * linux/netfilter/nf_tables.h.
+ */
+public final class NfTables {
+
+  private static final Map<String, Integer> FAMILIES =
+      Map.of("inet", 1, "ip", 2, "netdev", 5, "ip6", 10);
+  private static final int GET_TABLE = 0xa01;
+  private static final int GET_ELEMENTS = 0xa0d;
+  private static final int TABLE = 1;
+  private static final int SET = 2;
+  private static final int ELEMENTS = 3;
+  private static final int KEY = 1;
+  private static final int VALUE = 1;
+  private static final int EXPIRATION = 5;
+  private static final int FAMILY_HEADER = 4;
+  private static final int MAX_REQUEST = 256;
+
+  private NfTables() {}
+
+  /**
+   * Returns true if the kernel has the given nftables table, and false if it does not or if the
+   * query fails.
+   */
+  public static boolean exists(String table) {
+    List<ByteBuffer> replies = new ArrayList<>();
+    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+      kernel.request(GET_TABLE, Netlink.ACKNOWLEDGE, request(table), replies::add);
+      return !replies.isEmpty();
+    } catch (IOException e) {
+      // Treat an error as "not confirmed". The caller then runs nft, whose output explains the
+      // error.
+      return false;
+    }
+  }
+
+  /**
+   * Returns the elements of an nftables set of MAC addresses, each with the time until it expires.
+   * The result is empty if the set does not exist.
+   */
+  public static Map<MacAddress, Duration> expiringMacs(String table, String set)
+      throws IOException {
+    return expiring(
+        table,
+        set,
+        key ->
+            new MacAddress(
+                ((long) key.getChar() << Integer.SIZE) | Integer.toUnsignedLong(key.getInt())));
+  }
+
+  /**
+   * Returns the elements of an nftables set with timeouts, each with the time until it expires. The
+   * result is empty if the set does not exist.
+   *
+   * @param decoder converts an element's bytes, and must not keep the buffer
+   */
+  public static <T> Map<T, Duration> expiring(
+      String table, String set, Function<ByteBuffer, T> decoder) throws IOException {
+    Map<T, Duration> found = new HashMap<>();
+    ByteBuffer body = request(table);
+    putText(body, SET, set);
+    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+      kernel.request(
+          GET_ELEMENTS,
+          Netlink.DUMP,
+          body,
+          reply -> {
+            for (ByteBuffer element :
+                Netlink.items(attribute(reply.position(FAMILY_HEADER), ELEMENTS))) {
+              found.put(
+                  decoder.apply(attribute(element, KEY, VALUE)),
+                  Duration.ofMillis(attribute(element, EXPIRATION).getLong()));
+            }
+          });
+    }
+    return found;
+  }
+
+  /** Reads the next field of a set element as an IP address. */
+  public static IpAddress address(ByteBuffer key, IpFamily family) {
+    return family == IpFamily.IPV4
+        ? new IpAddress(family, 0, Integer.toUnsignedLong(key.getInt()))
+        : new IpAddress(family, key.getLong(), key.getLong());
+  }
+
+  /**
+   * Reads the next four fields of a set element: the source's address and port, and then the
+   * destination's.
+   */
+  public static TcpConnection connection(ByteBuffer key, IpFamily family) {
+    return new TcpConnection(address(key, family), port(key), address(key, family), port(key));
+  }
+
+  /** Reads the next field of a set element as a port, which the kernel pads to four bytes. */
+  public static int port(ByteBuffer key) {
+    return key.getInt() >>> Short.SIZE;
+  }
+
+  /**
+   * Reads the next field of a set element as an interface index, which is in the machine's byte
+   * order.
+   */
+  public static int interfaceIndex(ByteBuffer key) {
+    int index = key.getInt();
+    return ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? index : Integer.reverseBytes(index);
+  }
+
+  private static ByteBuffer request(String table) {
+    String[] words = table.split(" ", 2);
+    ByteBuffer body =
+        Netlink.buffer(MAX_REQUEST).put(FAMILIES.get(words[0]).byteValue()).position(FAMILY_HEADER);
+    putText(body, TABLE, words[1]);
+    return body;
+  }
+
+  private static void putText(ByteBuffer body, int type, String text) {
+    Netlink.putAttribute(body, type, StandardCharsets.US_ASCII.encode(text + "\0"));
+  }
+}

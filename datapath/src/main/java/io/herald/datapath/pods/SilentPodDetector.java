@@ -1,0 +1,395 @@
+package io.herald.datapath.pods;
+
+import io.herald.datapath.kernel.Conntrack;
+import io.herald.datapath.kernel.Conntrack.Flow;
+import io.herald.datapath.kernel.LeasedTable;
+import io.herald.datapath.kernel.NfTables;
+import io.herald.datapath.kernel.Nft;
+import io.herald.datapath.pods.ledger.Destination;
+import io.herald.datapath.pods.script.SampleRules;
+import io.herald.datapath.pods.script.SampleRules.Sample;
+import io.herald.datapath.pods.silence.SilentPods;
+import io.herald.datapath.pods.silence.SilentPods.Reply;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.net.TcpConnection;
+import io.herald.model.noderules.ClientAnswer;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.SilentPod;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the <i>silent</i> pods, which are ready but do not answer the clients that connect through
+ * this node. In each round, the detector reads the SYNs that {@link SampleRules} has recorded,
+ * looks them up in conntrack, and sends the probes that {@link SilentPods} asks for. {@code
+ * AddressRules} then sends new connections to other pods. The detector has its own thread, so that
+ * a failover never waits for it. Thread-safe.
+ */
+public final class SilentPodDetector implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(SilentPodDetector.class);
+
+  /**
+   * The pause between two checks for pods that do not answer, while clients connect or a pod is
+   * suspected.
+   */
+  private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
+
+  /**
+   * The pause between two checks for pods that do not answer, while no clients connect. It is
+   * shorter than {@link SampleRules#LIFETIME}, so that no recorded SYN expires unread.
+   */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
+
+  /**
+   * The time without a new client connection after which the detector checks for unanswered SYNs
+   * only once per {@link #IDLE_INTERVAL}.
+   */
+  private static final Duration IDLE_AFTER = Duration.ofSeconds(30);
+
+  /** The age from which a client's unanswered SYN causes probes of the pod that it was sent to. */
+  private static final Duration OVERDUE = Duration.ofMillis(100);
+
+  /** How long a pod has to answer the SYN of a client or a probe before it counts as missed. */
+  private static final Duration TIMEOUT = Duration.ofMillis(400);
+
+  private static final Duration LEASE = Duration.ofMinutes(10);
+
+  /** The maximum number of unresponsive pods that are listed for operators. */
+  private static final int MAX_REPORTED = 100;
+
+  /** Sends the TCP SYNs that test whether a pod answers. Only the detector's thread calls it. */
+  public interface SynSender {
+    /**
+     * Sends one TCP SYN from this node, without ever completing the connection. The result is empty
+     * if the kernel has not sent it.
+     */
+    Optional<TcpConnection> send(IpAddress pod, int port);
+  }
+
+  /**
+   * The arguments of the latest call of {@link #update}.
+   *
+   * @param links the interfaces on which external clients reach this node
+   */
+  private record Inputs(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {}
+
+  private record PendingSample(Sample sample, long sentAt) {}
+
+  private record PendingProbe(Destination destination, TcpConnection connection, long sentAt) {}
+
+  private final boolean skips;
+  private final SynSender sender;
+  private final Consumer<List<SilentPod>> onReport;
+  private final Loop loop = new Loop("herald-samples", this::round);
+
+  private volatile Optional<Inputs> inputs = Optional.empty();
+  private volatile Set<Destination> detoured = Set.of();
+  private volatile Set<Destination> skipped = Set.of();
+  private volatile List<SilentPod> report = List.of();
+  private volatile List<ClientAnswer> answers = List.of();
+  private volatile String problem = "";
+  private volatile boolean full;
+  private volatile Runnable onChange = () -> {};
+
+  // Only the thread of the loop uses the fields below, until that thread has ended.
+  private final LeasedTable sampleTable;
+  private final SilentPods pods;
+  private final List<PendingSample> pendingSamples = new ArrayList<>();
+  private final List<PendingProbe> pendingProbes = new ArrayList<>();
+  private Inputs applied = new Inputs(List.of(), List.of(), Set.of());
+  private String script = "";
+  private Set<Sample> seen = Set.of();
+  private Set<Destination> redirected = Set.of();
+  private long syncedAt = System.nanoTime() - IDLE_INTERVAL.toNanos();
+  private long sampledAt = System.nanoTime() - IDLE_AFTER.toNanos();
+
+  /**
+   * Creates a detector, which does nothing until {@link #start} is called.
+   *
+   * @param skips whether to look for pods that do not answer. If not, the detector only records the
+   *     handshakes that clients complete ({@link #answers})
+   * @param onReport receives the list of unresponsive pods whenever it changes, and must not block
+   */
+  public SilentPodDetector(
+      String node, boolean skips, Nft nft, SynSender sender, Consumer<List<SilentPod>> onReport) {
+    this.skips = skips;
+    this.sender = sender;
+    this.onReport = onReport;
+    sampleTable = new LeasedTable(nft, SampleRules.TABLE, LEASE);
+    pods = new SilentPods(node);
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  /**
+   * Sets the listener that is called when the set of pods that should get no new connections
+   * changes. The listener must not block.
+   */
+  public void listen(Runnable listener) {
+    onChange = listener;
+  }
+
+  public void update(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {
+    inputs = Optional.of(new Inputs(table, links, deadNodes));
+  }
+
+  /** Returns the pods that should get no new connections. */
+  public Set<Destination> skipped() {
+    return skipped;
+  }
+
+  /**
+   * Records that the nftables rules now send no new connections to these pods. The detector then
+   * deletes the conntrack entries of unanswered SYNs to them, so that those clients reach another
+   * pod when they retransmit.
+   */
+  public void confirmDetours(Set<Destination> loaded) {
+    detoured = loaded;
+  }
+
+  /**
+   * Returns up to {@link #MAX_REPORTED} pods that have not answered new connections for {@code
+   * SilentPods.REPORT_DELAY}, except those on dead nodes. A pod stays listed while it gets new
+   * connections again as a test of whether it has recovered.
+   */
+  public List<SilentPod> report() {
+    return report;
+  }
+
+  /**
+   * Returns the TCP handshakes that external clients have completed through this node in the last
+   * {@link SampleRules#LIFETIME}. Only a sample of the connections is covered.
+   */
+  public List<ClientAnswer> answers() {
+    return answers;
+  }
+
+  /**
+   * Returns whether the detector has reached its limit of Service ports, and ignores further ones.
+   */
+  public boolean isFull() {
+    return full;
+  }
+
+  /** Returns why the detector does not work, or an empty string. */
+  public String problem() {
+    return problem;
+  }
+
+  private void round(Progress progress) throws InterruptedException {
+    long now = System.nanoTime();
+    try {
+      if (inputs.isPresent()) {
+        syncRules(inputs.get(), now);
+        readSamples();
+        judgeSamples();
+        judgeProbes();
+        sendProbes();
+        redirectWaitingClients();
+      }
+      problem = "";
+    } catch (IOException e) {
+      if (problem.isEmpty()) {
+        log.atWarn()
+            .addKeyValue("reason", e.getMessage())
+            .log("this node cannot detect silent pods");
+      }
+      problem = String.valueOf(e.getMessage());
+      pendingSamples.clear();
+      pendingProbes.clear();
+    }
+    publish(System.nanoTime());
+    boolean busy = problem.isEmpty() && (pods.isBusy() || now - sampledAt < IDLE_AFTER.toNanos());
+    progress.markIdle();
+    LockSupport.parkNanos(this, (busy ? BUSY_INTERVAL : IDLE_INTERVAL).toNanos());
+  }
+
+  private void syncRules(Inputs next, long now) throws IOException, InterruptedException {
+    if (!next.table().equals(applied.table()) || !next.links().equals(applied.links())) {
+      pods.updateTable(skips ? next.table() : List.of());
+      script = SampleRules.script(next.table(), next.links());
+    }
+    applied = next;
+    if (now - syncedAt >= IDLE_INTERVAL.toNanos()) {
+      syncedAt = now;
+      sampleTable.sync(script, now);
+    }
+  }
+
+  private void readSamples() throws IOException {
+    Map<Sample, Duration> remaining = new HashMap<>();
+    for (IpFamily family : script.isEmpty() ? List.<IpFamily>of() : List.of(IpFamily.values())) {
+      remaining.putAll(
+          NfTables.expiring(
+              SampleRules.TABLE, SampleRules.set(family), key -> sample(key, family)));
+    }
+    long now = System.nanoTime();
+    remaining.forEach(
+        (sample, time) -> {
+          if (!seen.contains(sample)) {
+            pendingSamples.add(
+                new PendingSample(sample, now - SampleRules.LIFETIME.minus(time).toNanos()));
+            sampledAt = now;
+          }
+        });
+    pendingSamples.sort(Comparator.comparingLong(pending -> pending.sentAt() - now));
+    seen = remaining.keySet();
+  }
+
+  private static Sample sample(ByteBuffer key, IpFamily family) {
+    return new Sample(NfTables.interfaceIndex(key), NfTables.connection(key, family));
+  }
+
+  /**
+   * Looks up in conntrack whether pods have answered the recorded SYNs of clients, and records the
+   * results. A SYN whose handshake may still complete is kept for the next call. A SYN without a
+   * conntrack entry is ignored, because the kernel deletes the entry if the pod refuses the
+   * connection.
+   */
+  private void judgeSamples() throws IOException {
+    long now = System.nanoTime();
+    Map<TcpConnection, Flow> flows =
+        Conntrack.find(
+            pendingSamples.stream().map(pending -> pending.sample().connection()).toList());
+    List<ClientAnswer> recent = new ArrayList<>(answers);
+    recent.removeIf(answer -> now - answer.at() > SampleRules.LIFETIME.toNanos());
+    List<PendingSample> open = new ArrayList<>();
+    for (PendingSample pending : pendingSamples) {
+      Flow flow = flows.get(pending.sample().connection());
+      if (flow == null) {
+        continue;
+      }
+      Destination destination = new Destination(flow.destination(), flow.port(), flow.pod());
+      long age = now - pending.sentAt();
+      if (flow.assured()) {
+        applied.links().stream()
+            .filter(link -> link.index() == pending.sample().link())
+            .forEach(
+                link ->
+                    recent.add(
+                        new ClientAnswer(link.name(), flow.destination(), pending.sentAt())));
+      }
+      if (flow.assured() || age >= TIMEOUT.toNanos()) {
+        pods.recordClient(destination, flow.answered(), now);
+      } else {
+        open.add(pending);
+        if (!flow.answered() && age >= OVERDUE.toNanos()) {
+          pods.suspect(destination, now);
+        }
+      }
+    }
+    pendingSamples.retainAll(new HashSet<>(open));
+    answers = List.copyOf(recent);
+  }
+
+  /**
+   * Looks up in conntrack whether pods have answered this node's test SYNs, and records the
+   * results. The conntrack entry of a SYN is deleted once it has been answered or has timed out.
+   */
+  private void judgeProbes() throws IOException {
+    long now = System.nanoTime();
+    Map<TcpConnection, Flow> flows =
+        Conntrack.find(pendingProbes.stream().map(PendingProbe::connection).toList());
+    Set<TcpConnection> finished = new HashSet<>();
+    for (PendingProbe probe : pendingProbes) {
+      Flow flow = flows.get(probe.connection());
+      Reply reply = flow == null ? Reply.REFUSED : flow.answered() ? Reply.ACCEPTED : Reply.NONE;
+      if (reply != Reply.NONE || now - probe.sentAt() >= TIMEOUT.toNanos()) {
+        pods.recordProbe(probe.destination(), reply);
+        finished.add(probe.connection());
+      }
+    }
+    pendingProbes.removeIf(probe -> finished.contains(probe.connection()));
+    Conntrack.delete(finished);
+  }
+
+  private void sendProbes() {
+    long now = System.nanoTime();
+    for (SilentPods.Probe probe : pods.probes(now)) {
+      Destination destination = probe.destination();
+      sender
+          .send(destination.pod(), probe.podPort())
+          .ifPresentOrElse(
+              connection ->
+                  pendingProbes.add(new PendingProbe(destination, connection, System.nanoTime())),
+              () -> pods.recordProbe(destination, Reply.NONE));
+    }
+  }
+
+  /**
+   * Deletes the conntrack entries of the unanswered SYNs to pods that have just stopped getting new
+   * connections, so that a retransmitted SYN reaches another pod. Connections that a pod has
+   * answered keep their entries.
+   */
+  private void redirectWaitingClients() throws IOException {
+    Set<Destination> current = detoured;
+    if (!redirected.containsAll(current)) {
+      Conntrack.delete(
+          flow ->
+              flow.isTcp()
+                  && !flow.answered()
+                  && current.contains(
+                      new Destination(flow.destination(), flow.port(), flow.pod())));
+    }
+    redirected = current;
+  }
+
+  private void publish(long now) {
+    Set<Destination> next = pods.evaluate(now);
+    full = pods.isFull();
+    if (!next.equals(skipped)) {
+      skipped = next;
+      log.atInfo()
+          .addKeyValue(
+              "pods", next.stream().map(Destination::pod).distinct().limit(MAX_REPORTED).toList())
+          .log("the pods that do not answer through this node have changed");
+      onChange.run();
+    }
+    List<SilentPod> listed =
+        pods.report(now)
+            .filter(pod -> !applied.deadNodes().contains(pod.node()))
+            .limit(MAX_REPORTED)
+            .toList();
+    if (!listed.equals(report)) {
+      report = listed;
+      onReport.accept(listed);
+    }
+  }
+
+  /**
+   * Stops the thread and deletes the nftables table. If the thread does not end within {@link
+   * #IDLE_INTERVAL}, the table stays.
+   */
+  public void stopAndDelete() throws IOException, InterruptedException {
+    close();
+    if (loop.join(IDLE_INTERVAL)) {
+      sampleTable.sync("", 0);
+    }
+  }
+
+  /** Stops the thread. The nftables rules stay in the kernel, where they change no packet. */
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,107 @@
+package io.herald.datapath.pods.script;
+
+import static io.herald.datapath.kernel.script.Template.elements;
+
+import io.herald.datapath.kernel.script.NftNames;
+import io.herald.datapath.kernel.script.Template;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.net.TcpConnection;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.ProbeTarget;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Generates the nftables rules that record a sample of the SYNs which external clients send to each
+ * pod. The speaker then asks conntrack whether those SYNs were answered. The rules are in a NAT
+ * chain, which only the first packet of a connection passes, so they cost the other packets
+ * nothing.
+ */
+public final class SampleRules {
+
+  public static final String TABLE = "inet herald-samples";
+
+  /** How long the kernel keeps the nftables set element that records a client's SYN. */
+  public static final Duration LIFETIME = Duration.ofSeconds(3);
+
+  /**
+   * The declarations of the nftables sets that record a sample of the clients' SYNs, for one IP
+   * family. {@code syns} holds the SYNs, and none is added while it is full. {@code sampled}
+   * briefly lists a pod and a Service port after each recorded SYN, which limits the rate.
+   */
+  private static final String SETS =
+      """
+      add set $table addresses$v { type $type; }
+      add set $table sampled$v { type $type . inet_service . $type; flags dynamic, timeout; timeout 400ms; size 4096; }
+      add set $table syns$v { type iface_index . $type . inet_service . $type . inet_service; flags dynamic, timeout; timeout %ds; size 1024; }
+      """
+          .formatted(LIFETIME.toSeconds());
+
+  /**
+   * The rule that records a client's SYN, so that the speaker can check whether the pod answers it.
+   * It runs after a pod has been chosen, and before the packet is masqueraded. It ignores Herald's
+   * own probes, which it recognizes by their source.
+   */
+  private static final String SAMPLE =
+      """
+      meta iif { %1$s } tcp flags & (syn | ack) == syn ct original $ip daddr @addresses$v meta pkttype @lease \
+      $ip saddr != $prober tcp sport != %2$d-%3$d \
+      ct original $ip daddr . ct original proto-dst . $ip daddr != @sampled$v \
+      add @syns$v { meta iif . $ip saddr . tcp sport . ct original $ip daddr . ct original proto-dst } \
+      add @sampled$v { ct original $ip daddr . ct original proto-dst . $ip daddr }
+      """;
+
+  /**
+   * A client's SYN that nftables has recorded, so that the speaker can check whether it is
+   * answered.
+   *
+   * @param link the index of the interface on which it arrived
+   */
+  public record Sample(int link, TcpConnection connection) {}
+
+  private SampleRules() {}
+
+  /**
+   * Returns the sets and chains of the nftables table that records clients' SYNs, or an empty
+   * string if none is needed.
+   *
+   * @param links the interfaces on which external clients reach this node
+   */
+  public static String script(List<NodeRulesAddress> table, List<Link> links) {
+    if (table.isEmpty() || links.isEmpty()) {
+      return "";
+    }
+    String indexes =
+        links.stream()
+            .map(link -> Integer.toString(link.index()))
+            .collect(Collectors.joining(", "));
+    String rule =
+        SAMPLE.formatted(indexes, ProbeTarget.FIRST_SOURCE_PORT, ProbeTarget.LAST_SOURCE_PORT);
+    StringBuilder sets = new StringBuilder();
+    StringBuilder rules = new StringBuilder();
+    for (IpFamily family : IpFamily.values()) {
+      String addresses =
+          elements(
+              "$table addresses$v",
+              table.stream()
+                  .map(NodeRulesAddress::address)
+                  .filter(address -> address.family() == family));
+      if (!addresses.isEmpty()) {
+        Template template = Template.of(TABLE, family);
+        sets.append(template.expand(SETS + addresses));
+        rules.append(template.expand(rule));
+      }
+    }
+    return sets + Template.natChain(TABLE + " sample", "postrouting priority 90", rules.toString());
+  }
+
+  /**
+   * Returns the name of the nftables set that holds the recorded client SYNs of an IP family. Its
+   * fields are in the order of those of {@link Sample}.
+   */
+  public static String set(IpFamily family) {
+    return NftNames.set("syns", family);
+  }
+}
