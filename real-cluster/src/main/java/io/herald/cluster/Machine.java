@@ -10,10 +10,13 @@ import io.herald.lab.network.LabDirectory;
 import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -284,6 +287,25 @@ public final class Machine implements NodeSoftware {
     return node.namespace().processes().stream()
         .filter(process -> SPEAKER.matcher(process.info().commandLine().orElse("")).find())
         .findFirst();
+  }
+
+  /** Finds a pod that runs on this node. Its processes have its name as their host name. */
+  public RunningPod pod(String name) {
+    return processes()
+        .filter(process -> environment(process).contains("HOSTNAME=" + name))
+        .min(Comparator.comparing(process -> process.info().startInstant().orElse(Instant.MAX)))
+        .map(process -> new RunningPod(name, node, process))
+        .orElseThrow(() -> new LabException("the pod " + name + " does not run on " + node));
+  }
+
+  private static List<String> environment(ProcessHandle process) {
+    try {
+      var file = Path.of("/proc/" + process.pid() + "/environ");
+      return List.of(Files.readString(file, StandardCharsets.ISO_8859_1).split("\0"));
+    } catch (IOException e) {
+      // The process has exited.
+      return List.of();
+    }
   }
 
   /** Returns the command line that runs a program on the node, in all of its namespaces. */

@@ -138,7 +138,7 @@ public final class Clients implements AutoCloseable {
       long now = System.nanoTime();
       if (progress.echoes() == 0) {
         greeted.incrementAndGet();
-      } else if (kind == Kind.STREAMING) {
+      } else if (kind != Kind.LISTENING) {
         longestPause.accumulate(now - previous);
       }
       previous = now;
@@ -192,7 +192,7 @@ public final class Clients implements AutoCloseable {
     return GRACE.plus(Collections.min(List.of(waited.plus(GRACE), MAX_BACKOFF))).plus(MARGIN);
   }
 
-  /** Returns the longest time between two bytes of a stream. */
+  /** Returns the longest time between two bytes that a talking or streaming client received. */
   public Duration longestPause() {
     return Duration.ofNanos(longestPause.get());
   }

@@ -10,8 +10,8 @@ import java.util.Locale;
 public record Target(Policy policy, boolean spread, boolean routed, boolean ipv6) {
   public static final int ECHO_PORT = 7;
   public static final int STREAM_PORT = 8;
-  static final int UPLOAD_PORT = 9;
-  static final int DOWNLOAD_PORT = 19;
+  public static final int UPLOAD_PORT = 9;
+  public static final int DOWNLOAD_PORT = 19;
   public static final int WEB_PORT = 80;
 
   /** The addresses that are announced on layer 2. */
