@@ -116,8 +116,8 @@ public final class TroubleCommand implements Callable<Integer> {
       names = "--week",
       description =
           "make ordinary changes instead of faults; --only then takes: update, recreate, scale,"
-              + " delete-pod, switch-selector, job, port, share, prefer-node, cordon, add-node,"
-              + " update-speakers")
+              + " delete-pod, vanish, slow-start, switch-selector, job, port, share, prefer-node,"
+              + " cordon, add-node, update-speakers")
   private boolean week;
 
   @Option(names = "--no-node-rules", description = "with --week, install without the node rules")

@@ -38,6 +38,8 @@ public record Applications(ClusterApi api) {
   /** How long an intermediate state lasts, so that clients arrive during it. */
   private static final Duration A_WHILE = Duration.ofSeconds(6);
 
+  record Pod(String name, String node) {}
+
   /** How a Deployment replaces its pods, spelled as in its manifest. */
   public enum Strategy {
     RollingUpdate,
@@ -74,14 +76,20 @@ public record Applications(ClusterApi api) {
     api.patch(path, Json.read("spec: {replicas: " + application.replicas() + "}"));
   }
 
-  void deletePod(Application application, Random chance) {
+  Pod anyPod(Application application, Random chance) {
     var pods =
         api.list(PODS).stream()
-            .map(pod -> pod.path("metadata"))
-            .filter(pod -> Json.text(pod, "labels", "app").equals(application.name()))
-            .filter(pod -> pod.path("labels").has("revision"))
+            .filter(pod -> Json.text(pod, "metadata", "labels", "app").equals(application.name()))
+            .filter(pod -> pod.at("/metadata/labels").has("revision"))
+            .map(
+                pod ->
+                    new Pod(Json.text(pod, "metadata", "name"), Json.text(pod, "spec", "nodeName")))
             .toList();
-    api.delete(PODS + "/" + Json.text(pods.get(chance.nextInt(pods.size())), "name"));
+    return WeekStep.any(pods, chance);
+  }
+
+  void deletePod(Pod pod) {
+    api.delete(PODS + "/" + pod.name());
   }
 
   /** Starts a second Deployment, points the Service at it, and later deletes the first. */

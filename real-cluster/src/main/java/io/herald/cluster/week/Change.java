@@ -8,6 +8,8 @@ public enum Change {
   RECREATE("%s is updated with Recreate"),
   SCALE("%s is scaled up and down"),
   DELETE_POD("a pod of %s is deleted"),
+  VANISH("a pod of %s vanishes without closing its connections"),
+  SLOW_START("%s is updated and starts slowly"),
   SWITCH_SELECTOR("the selector of %s is switched"),
   JOB("a job has the labels of %s"),
   PORT("%s gains or loses a port"),

@@ -10,6 +10,7 @@ import java.util.Set;
  * @param probes the short connections to the node ports
  * @param movedOnRequest the addresses that the operator asked Herald to move
  * @param lost the ports that their Services no longer had at that address when the step ended
+ * @param vanished the pods that ended without closing their connections
  */
 public record Observation(
     boolean nodeRules,
@@ -17,10 +18,16 @@ public record Observation(
     List<Probe> probes,
     List<Endpoint> endpoints,
     Set<String> movedOnRequest,
-    Set<ServicePort> lost) {
+    Set<ServicePort> lost,
+    Set<String> vanished) {
 
   /** The time of something that has not happened. */
   static final Instant NEVER = Instant.MAX;
+
+  Observation withVanished(Set<String> pods) {
+    return new Observation(
+        nodeRules, visits, probes, endpoints, movedOnRequest, lost, Set.copyOf(pods));
+  }
 
   /** An attempt to reach a Service through the node port of one node. */
   public record Probe(ServicePort port, String node, Instant begun, boolean answered) {}

@@ -42,7 +42,13 @@ public record Observer(
       var lost = new HashSet<>(ports);
       applications.ports().forEach(lost::remove);
       return new Observation(
-          nodeRules, visits, arrivals.probes(), history.endpoints(), movedOnRequest, lost);
+          nodeRules,
+          visits,
+          arrivals.probes(),
+          history.endpoints(),
+          movedOnRequest,
+          lost,
+          Set.of());
     }
   }
 

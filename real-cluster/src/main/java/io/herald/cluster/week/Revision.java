@@ -14,4 +14,9 @@ public record Revision(int preStopSeconds, int startupSeconds, Optional<String> 
   static Revision any(Random chance) {
     return new Revision(chance.nextInt(16), chance.nextInt(4), Optional.empty());
   }
+
+  /** Returns a revision whose pods need 15 to 60 s, which outlasts most of Herald's delays. */
+  static Revision slow(Random chance) {
+    return new Revision(chance.nextInt(16), 15 + chance.nextInt(46), Optional.empty());
+  }
 }

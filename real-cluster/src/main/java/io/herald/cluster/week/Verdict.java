@@ -30,6 +30,11 @@ public enum Verdict {
   POD_ENDED,
   /** The pod left its Service, so kube-proxy sent the UDP flow or session to another pod. */
   POD_LEFT,
+  /**
+   * The pod ended without closing the connection, and nothing could tell the client. That takes the
+   * node rules, and another ready pod that answers with a reset.
+   */
+  POD_VANISHED,
   NODE_PORT_FAILED_TOO,
 
   /** The first exception: the operator asked for a move of the kind that cuts connections. */
@@ -117,7 +122,21 @@ public enum Verdict {
     }
     var pod = endpoints.stream().filter(each -> each.pod().equals(visit.pod())).findFirst();
     var verdict = pod.map(own -> byItsPod(visit, own)).orElse(CUT);
+    if (verdict == LEFT_WAITING && seen.vanished().contains(visit.pod())) {
+      return afterItsPodVanished(visit, endpoints, seen);
+    }
     return verdict.isViolation() ? exception(visit, pod, endpoints, seen).orElse(verdict) : verdict;
+  }
+
+  /** A reset counts as prompt if it comes before the client gives up. */
+  private static Verdict afterItsPodVanished(
+      Visit visit, List<Endpoint> endpoints, Observation seen) {
+    if (visit.ending() != Ending.HUNG) {
+      return POD_ENDED;
+    }
+    var due = visit.asked().plus(PROMPTLY);
+    boolean replaced = endpoints.stream().anyMatch(each -> each.isReadyAt(due));
+    return seen.nodeRules() && replaced ? LEFT_WAITING : POD_VANISHED;
   }
 
   private static Verdict byItsPod(Visit visit, Endpoint pod) {

@@ -92,8 +92,15 @@ final class Visitor {
       socket.setSoTimeout(ANSWER_MILLIS);
       while (asksAgain()) {
         socket.getOutputStream().write('.');
-        if (in.read() != '.') {
-          return Ending.CLOSED;
+        try {
+          if (in.read() != '.') {
+            return Ending.CLOSED;
+          }
+        } catch (SocketTimeoutException e) {
+          // The client waits once more, because the reset for a vanished pod may answer only the
+          // retransmission after 13 s. An answer that comes so late still counts as a hang.
+          in.skip(1);
+          return Ending.HUNG;
         }
       }
       return Ending.FINISHED;

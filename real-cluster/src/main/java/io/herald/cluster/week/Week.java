@@ -42,6 +42,7 @@ public final class Week {
   private final List<Node> spares;
   private final boolean nodeRules;
   private final Applications applications;
+  private final Set<String> vanished = ConcurrentHashMap.newKeySet();
 
   /**
    * Takes the spare node out of the cluster. Call it before Herald is installed.
@@ -89,7 +90,7 @@ public final class Week {
       applications.awaitSettled();
     }
     awaitRings();
-    return seen;
+    return seen.withVanished(vanished);
   }
 
   private Observer observer(List<Node> probed) {
@@ -120,7 +121,13 @@ public final class Week {
       case UPDATE -> applications.update(subject(action), revision, Strategy.RollingUpdate);
       case RECREATE -> applications.update(subject(action), revision, Strategy.Recreate);
       case SCALE -> applications.scaleUpAndDown(subject(action), 1 + chance.nextInt(2));
-      case DELETE_POD -> applications.deletePod(subject(action), chance);
+      case DELETE_POD -> applications.deletePod(applications.anyPod(subject(action), chance));
+      case VANISH -> vanish(applications.anyPod(subject(action), chance));
+      case SLOW_START ->
+          applications.update(
+              subject(action),
+              Revision.slow(chance),
+              WeekStep.any(List.of(Strategy.values()), chance));
       case SWITCH_SELECTOR -> applications.switchSelector(subject(action), revision);
       case JOB -> applications.runJob(subject(action));
       case PORT -> applications.togglePort(subject(action));
@@ -145,6 +152,17 @@ public final class Week {
         awaitSpeakers(nodes);
       }
     }
+  }
+
+  /**
+   * Kills a terminating pod, and drops the packets with which its kernel would tell the clients.
+   */
+  private void vanish(Applications.Pod pod) {
+    var running = cluster.machine(cluster.node(pod.node())).pod(pod.name());
+    vanished.add(pod.name());
+    running.drop("output", "tcp flags & (fin | rst) != 0");
+    applications.deletePod(pod);
+    running.process().destroyForcibly();
   }
 
   private static Application subject(Action action) {

@@ -61,7 +61,36 @@ class VerdictTest {
     var other = new Endpoint("web", "other", "a", time(0), time(49), time(49), time(49));
     var visit = new Visit(PORT, kind, "own", time(10), time(50), time(at), ending);
     var seen =
-        new Observation(false, List.of(), List.of(), List.of(other, own), Set.of(), Set.of());
+        new Observation(
+            false, List.of(), List.of(), List.of(other, own), Set.of(), Set.of(), Set.of());
+
+    assertThat(Verdict.of(visit, seen)).isEqualTo(expected);
+  }
+
+  /** The client's pod has vanished, and its successor becomes ready at the given time. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      useHeadersInDisplayName = true,
+      textBlock =
+          """
+          case                        | rules | ending | ended | ready | verdict
+          hangs with the rules        | true  | HUNG   | 50    | 53    | LEFT_WAITING
+          hangs without the rules     | false | HUNG   | 50    | 53    | POD_VANISHED
+          hangs while no pod is ready | true  | HUNG   | 50    | 80    | POD_VANISHED
+          a retransmission is reset   | true  | RESET  | 50    | 53    | POD_ENDED
+          hangs before the pod's end  | false | HUNG   | 60    | 53    | CUT
+          """)
+  void vanishedPod_mustEndItsConnectionsOnlyWithTheRules(
+      String name, boolean rules, Ending ending, int ended, int ready, Verdict expected) {
+    var never = Observation.NEVER;
+    var endpoints =
+        List.of(
+            new Endpoint("web", "own", "a", time(0), time(ended), time(ended), time(ended)),
+            new Endpoint("web", "next", "b", time(ready), never, never, never));
+    var seen =
+        new Observation(rules, List.of(), List.of(), endpoints, Set.of(), Set.of(), Set.of("own"));
+    var visit = new Visit(PORT, Kind.CONNECTION, "own", time(10), time(50), time(63), ending);
 
     assertThat(Verdict.of(visit, seen)).isEqualTo(expected);
   }
@@ -108,7 +137,8 @@ class VerdictTest {
                 new Endpoint("web", "second", node, time(ready), never, never, never),
                 new Endpoint("another-service", "third", "a", time(0), never, never, never)),
             Set.of(event.equals("requested") ? ADDRESS : "192.168.1.211"),
-            event.equals("lost") ? Set.of(port) : Set.of());
+            event.equals("lost") ? Set.of(port) : Set.of(),
+            Set.of());
     var visit = new Visit(port, kind, "own", time(10), time(50), time(50), Ending.RESET);
 
     assertThat(Verdict.of(visit, seen)).isEqualTo(expected);
@@ -140,7 +170,7 @@ class VerdictTest {
     var pod = new Endpoint("web", "old", "a", time(0), time(ended), time(ended), time(ended));
     var visit =
         new Visit(PORT, Kind.CONNECTION, "", time(50), time(50), time(54), Ending.NOT_CONNECTED);
-    var seen = new Observation(true, List.of(), probes, List.of(pod), Set.of(), Set.of());
+    var seen = new Observation(true, List.of(), probes, List.of(pod), Set.of(), Set.of(), Set.of());
 
     assertThat(Verdict.of(visit, seen)).isEqualTo(expected);
   }
@@ -152,7 +182,7 @@ class VerdictTest {
             new Visit(PORT, Kind.CONNECTION, "new", time(1), time(9), time(9), Ending.RESET),
             new Visit(PORT, Kind.CONNECTION, "new", time(2), time(8), time(8), Ending.RESET),
             new Visit(PORT, Kind.CONNECTION, "new", time(3), time(7), time(7), Ending.FINISHED));
-    var seen = new Observation(false, visits, List.of(), List.of(), Set.of(), Set.of());
+    var seen = new Observation(false, visits, List.of(), List.of(), Set.of(), Set.of(), Set.of());
 
     assertThat(Verdict.violations(seen))
         .containsExactly(
