@@ -48,7 +48,7 @@ public final class WireEvents implements WireListener {
             conflict.lasting()
                 ? "another host claims an announced address"
                 : "another speaker claims an address, as it does during a move");
-    speakerState.conflictDetected(conflict.address(), conflict.mac());
+    speakerState.conflictDetected(conflict.address(), conflict.mac(), conflict.speaker());
     target.get().conflict(conflict);
   }
 

@@ -22,7 +22,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Collects what this speaker is doing, for the metrics and {@code /state}: the addresses that it
@@ -133,7 +132,12 @@ public final class SpeakerState implements AnnouncerListener {
 
   @Override
   public void conflictDetected(IpAddress address, MacAddress mac) {
-    conflictingHosts.recordClaim(address, mac, nanoTime.getAsLong());
+    conflictDetected(address, mac, false);
+  }
+
+  /** Records another host's frame for an address, and whether that host is a speaker's node. */
+  public void conflictDetected(IpAddress address, MacAddress mac, boolean fromSpeaker) {
+    conflictingHosts.recordClaim(address, mac, fromSpeaker, nanoTime.getAsLong());
   }
 
   /**
@@ -141,7 +145,14 @@ public final class SpeakerState implements AnnouncerListener {
    * ConflictingHosts#RETENTION} for an address that this node announces.
    */
   Set<MacAddress> competitors(IpAddress address) {
-    return conflictingHosts.others(address, nanoTime.getAsLong());
+    return conflictingHosts.others(address, this::isSpeaker, nanoTime.getAsLong());
+  }
+
+  private boolean isSpeaker(MacAddress mac) {
+    return cluster.speakers().values().stream()
+        .flatMap(report -> report.links().stream())
+        .flatMap(Link::macs)
+        .anyMatch(mac::equals);
   }
 
   /**
@@ -150,17 +161,12 @@ public final class SpeakerState implements AnnouncerListener {
    * moves.
    */
   public List<Problem> conflicts(String node) {
-    Set<MacAddress> speakers =
-        cluster.speakers().values().stream()
-            .flatMap(report -> report.links().stream())
-            .flatMap(Link::macs)
-            .collect(Collectors.toSet());
     return announced.get().stream()
         .map(AnnouncedAddress::address)
         .flatMap(
             address ->
                 competitors(address).stream()
-                    .filter(mac -> !speakers.contains(mac))
+                    .filter(mac -> !isSpeaker(mac))
                     .map(mac -> conflict(node, address.toString(), mac.toString())))
         .toList();
   }

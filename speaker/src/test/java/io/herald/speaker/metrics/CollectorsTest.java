@@ -19,14 +19,17 @@ import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.config.NetworkState;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.ClusterState;
@@ -183,6 +186,27 @@ class CollectorsTest {
     assertThat(scrape().of(Catalogue.CONFLICT)).isEmpty();
     announce(new Claim(ONE, "node-1", 3, false), WEB);
     assertThat(scrape().series()).containsEntry("herald_address_answerers{ip=\"192.0.2.1\"}", 1.0);
+  }
+
+  /** {@code doctor} reads both the metric and the list of problems. */
+  @Test
+  void conflict_senderWasASpeakerAndHasLeft_isReportedOnlyIfItSendsAgain() {
+    AnnouncementMetrics.register(registrar, speakerState, "node-1");
+    announce(new Claim(ONE, "node-1", 3, false), WEB);
+    var links = List.of(new Link("eth0", 2, OTHER_HOST, true, true, List.of()));
+    var report = new SpeakerReport("node-2", new MemberId("192.0.2.12:7946#1"), links, false);
+    speakerState.cluster().updateSpeakers(Map.of("node-2", report));
+    speakerState.conflictDetected(ONE, OTHER_HOST, true);
+    assertThat(speakerState.conflicts("node-1")).isEmpty();
+    assertThat(scrape().of(Catalogue.CONFLICT)).hasSize(1);
+
+    speakerState.cluster().updateSpeakers(Map.of());
+    assertThat(speakerState.conflicts("node-1")).isEmpty();
+    assertThat(scrape().of(Catalogue.CONFLICT)).isEmpty();
+
+    speakerState.conflictDetected(ONE, OTHER_HOST, false);
+    assertThat(speakerState.conflicts("node-1")).hasSize(1);
+    assertThat(scrape().of(Catalogue.CONFLICT)).hasSize(1);
   }
 
   @Test

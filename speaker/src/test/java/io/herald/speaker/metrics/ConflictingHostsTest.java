@@ -15,33 +15,33 @@ class ConflictingHostsTest {
 
   @Test
   void others_hostSeen_countsUntilItExpires() {
-    answerers.recordClaim(ADDRESS, OTHER_HOST, 0);
+    answerers.recordClaim(ADDRESS, OTHER_HOST, false, 0);
 
-    assertThat(answerers.others(ADDRESS, REMEMBERED)).containsExactly(OTHER_HOST);
-    assertThat(answerers.others(ADDRESS, REMEMBERED + 1)).isEmpty();
+    assertThat(answerers.others(ADDRESS, mac -> false, REMEMBERED)).containsExactly(OTHER_HOST);
+    assertThat(answerers.others(ADDRESS, mac -> false, REMEMBERED + 1)).isEmpty();
   }
 
   @Test
   void others_forgedFrames_keepTheFirstFewHostsAndThoseSeenAgain() {
-    answerers.recordClaim(ADDRESS, OTHER_HOST, 0);
+    answerers.recordClaim(ADDRESS, OTHER_HOST, false, 0);
     for (int forged = 100; forged < 1000; forged++) {
-      answerers.recordClaim(ADDRESS, new MacAddress(forged), 1);
+      answerers.recordClaim(ADDRESS, new MacAddress(forged), false, 1);
     }
-    answerers.recordClaim(ADDRESS, OTHER_HOST, 2);
+    answerers.recordClaim(ADDRESS, OTHER_HOST, false, 2);
 
-    assertThat(answerers.others(ADDRESS, 2))
+    assertThat(answerers.others(ADDRESS, mac -> false, 2))
         .hasSize(ConflictingHosts.MAX_HOSTS)
         .contains(OTHER_HOST);
-    assertThat(answerers.others(ADDRESS, REMEMBERED + 2)).containsExactly(OTHER_HOST);
+    assertThat(answerers.others(ADDRESS, mac -> false, REMEMBERED + 2)).containsExactly(OTHER_HOST);
   }
 
   @Test
   void recordClaim_othersExpired_makesRoomWithoutAScrape() {
     for (int forged = 100; forged < 1000; forged++) {
-      answerers.recordClaim(ADDRESS, new MacAddress(forged), 0);
+      answerers.recordClaim(ADDRESS, new MacAddress(forged), false, 0);
     }
-    answerers.recordClaim(ADDRESS, OTHER_HOST, REMEMBERED + 1);
+    answerers.recordClaim(ADDRESS, OTHER_HOST, false, REMEMBERED + 1);
 
-    assertThat(answerers.others(ADDRESS, REMEMBERED + 1)).containsExactly(OTHER_HOST);
+    assertThat(answerers.others(ADDRESS, mac -> false, REMEMBERED + 1)).containsExactly(OTHER_HOST);
   }
 }
