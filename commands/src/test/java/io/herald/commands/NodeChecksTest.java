@@ -252,6 +252,35 @@ class NodeChecksTest {
     assertThat(herald("explain", "default/web")).as(out).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | TCP | true  | may probe its pods .* set the annotation herald.io/probe: "false"
+          false | TCP | false | does not probe its pods, because it has the annotation
+          true  | UDP | false | does not probe its pods, because it has no TCP port
+          never | TCP | true  | default/web: the annotation herald.io/probe has no effect.*\\s+Fix: write "true" or "false"
+          """)
+  void explain_saysWhetherTheServiceIsProbed(
+      String value, String protocol, boolean probed, String expected) throws IOException {
+    cluster.put(
+        "services/web",
+        """
+        metadata: {name: web, namespace: default, annotations: {herald.io/probe: "%s"}}
+        spec: {type: LoadBalancer, clusterIP: 10.96.0.1, ports: [{port: 80, protocol: %s}]}
+        status: {loadBalancer: {ingress: [{ip: 192.168.1.210}]}}
+        """
+            .formatted(value, protocol));
+    says("n1", ANNOUNCES);
+    says("n2", ALLOCATES, PLAN.formatted("n1"));
+
+    assertThat(herald("explain", "default/web")).as(out).isZero();
+    assertThat(out).containsPattern(expected);
+    herald("explain", "default/web", "-o", "json");
+    assertThat(out).contains("\"probed\": " + probed);
+  }
+
   @Test
   void explain_failureOfTheOtherFamily_doesNotCount() throws IOException {
     says("n1", ANNOUNCES, FAILED.formatted("IPv6"));

@@ -17,16 +17,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Finds mistakes in the Service annotations {@code herald.io/spread} and {@code
- * herald.io/virtual-mac}.
+ * Finds mistakes in the Service annotations {@code herald.io/spread}, {@code herald.io/virtual-mac}
+ * and {@code herald.io/probe}.
  */
 final class AnnotationChecks {
 
   private AnnotationChecks() {}
 
   /**
-   * Warns about each annotation for spreading or a virtual MAC address whose value is neither
-   * "true" nor "false".
+   * Warns about each annotation for spreading, a virtual MAC address or probes whose value is
+   * neither "true" nor "false".
    */
   static List<ConfigurationProblem> ofValues(ClusterSnapshot snapshot) {
     List<ConfigurationProblem> problems = new ArrayList<>();
@@ -34,6 +34,7 @@ final class AnnotationChecks {
       checkFlag(service, ServiceAnnotation.SPREAD.key(), "is not spread").ifPresent(problems::add);
       checkFlag(service, ServiceAnnotation.VIRTUAL_MAC.key(), "gets no virtual MAC address")
           .ifPresent(problems::add);
+      checkFlag(service, ServiceAnnotation.PROBE.key(), "is still probed").ifPresent(problems::add);
     }
     return problems;
   }

@@ -229,9 +229,11 @@ final class ClusterLimits {
 
   private void spreadProbes() {
     List<Service> spread = services.stream().filter(Annotations::wantsSpreading).toList();
-    if (!spread.isEmpty() && spread.stream().allMatch(service -> service.probePort() == 0)) {
+    // A Service that is exempt from probes causes no warning, because its owner has chosen that.
+    List<Service> allowed = spread.stream().filter(service -> service.exposure().probed()).toList();
+    if (!allowed.isEmpty() && allowed.stream().allMatch(service -> service.probePort() == 0)) {
       warn(
-          spread.get(0).ref(),
+          allowed.get(0).ref(),
           SPREAD,
           "no spread Service can be probed, so a node with a broken pod network keeps getting connections",
           "also spread a TCP Service without source ranges or session affinity");

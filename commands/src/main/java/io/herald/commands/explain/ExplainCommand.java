@@ -86,8 +86,9 @@ public final class ExplainCommand extends ClusterSubcommand {
     }
     Optional<String> externalIps = Diagnosis.ofExternalIps(object);
 
+    boolean served = decision.ours() || !decision.foreign().isEmpty();
     List<Map<String, Object>> nodes =
-        decision.ours() || !decision.foreign().isEmpty()
+        served
             ? NodeEligibility.of(found, decision, speakers).stream()
                 .map(ExplainCommand::node)
                 .toList()
@@ -99,6 +100,7 @@ public final class ExplainCommand extends ClusterSubcommand {
     List<String> replies = ReturnPaths.explain(found, decision, speakers);
     List<String> hints =
         decision.ours() ? ConnectionHints.read(client.cluster(), object) : List.of();
+    ProbeStatus probes = ProbeStatus.of(written);
     ApiRecordsOutput apiRecords =
         diagnosis.isUnknown()
             ? ApiRecordsOutput.read(
@@ -114,6 +116,9 @@ public final class ExplainCommand extends ClusterSubcommand {
       decision.leftOut().forEach(cause -> printLine("A node is left out: " + cause));
       NodeRulesNotes.explain(found, speakers).forEach(this::printLine);
       replies.forEach(this::printLine);
+      if (served && !addresses.isEmpty()) {
+        printLine(probes.sentence());
+      }
       if (!speakers.statuses().isAllUnknown()) {
         List.of(pools, addresses, leases, shares, nodes)
             .forEach(rows -> Output.section(out(), rows));
@@ -125,21 +130,38 @@ public final class ExplainCommand extends ClusterSubcommand {
           out(),
           apiRecords.addTo(
               Output.row(
-                  "service", key.toString(),
-                  "cause", diagnosis.cause(),
-                  "message", diagnosis.message(),
-                  "fix", diagnosis.fix(),
-                  "problems", decision.problems().stream().map(ProblemOutput::row).toList(),
-                  "hints", hints,
-                  "addresses", addresses,
-                  "nodes", nodes,
-                  "pools", pools,
-                  "leases", leases,
-                  "shares", shares,
-                  "rules", NodeRulesNotes.explain(found, speakers),
-                  "replies", replies,
-                  "leftOut", decision.leftOut(),
-                  "notSpread", found.failure(ServiceCondition.SPREAD).orElse(""))));
+                  "service",
+                  key.toString(),
+                  "cause",
+                  diagnosis.cause(),
+                  "message",
+                  diagnosis.message(),
+                  "fix",
+                  diagnosis.fix(),
+                  "problems",
+                  decision.problems().stream().map(ProblemOutput::row).toList(),
+                  "hints",
+                  hints,
+                  "addresses",
+                  addresses,
+                  "nodes",
+                  nodes,
+                  "pools",
+                  pools,
+                  "leases",
+                  leases,
+                  "shares",
+                  shares,
+                  "rules",
+                  NodeRulesNotes.explain(found, speakers),
+                  "replies",
+                  replies,
+                  "probed",
+                  served && probes == ProbeStatus.PROBED,
+                  "leftOut",
+                  decision.leftOut(),
+                  "notSpread",
+                  found.failure(ServiceCondition.SPREAD).orElse(""))));
     }
     if (diagnosis.isUnknown()) {
       return UNKNOWN;

@@ -169,6 +169,12 @@ class CheckLimitsTest {
   }
 
   @Test
+  void spreadServiceThatIsExemptFromProbes_getsNoWarning() throws IOException {
+    assertThat(check(service(1, SPREAD + ", herald.io/probe: 'false'", "ports: [{port: 1}]")))
+        .doesNotContain("can be probed", "herald.io/probe");
+  }
+
+  @Test
   void virtualMac_withoutLayer2_hasNoEffect() throws IOException {
     assertThat(check(LAN, services(1, MAC))).contains("has no effect, because no L2Advertisement");
   }
