@@ -18,6 +18,7 @@ import org.junit.platform.suite.api.Suite;
   MovesIT.class,
   SilentPodAssumptionsIT.class,
   SilentPodsIT.class,
+  UnprobedServicesIT.class,
   OnePodIT.class,
   EndedPodsIT.class,
   ApplicationUpdatesIT.class,
