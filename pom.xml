@@ -942,14 +942,11 @@
                 <class>io.herald.commands.install.InstallFeatures*</class>
                 <class>io.herald.commands.install.OperatorEdits*</class>
                 <class>io.herald.commands.install.RolloutState*</class>
-                <class>io.herald.datapath.pods.ledger.DeadPodResets*</class>
-                <class>io.herald.datapath.pods.ledger.Detours*</class>
-                <class>io.herald.datapath.pods.ledger.HeldPorts*</class>
+                <class>io.herald.datapath.pods.ledger.*</class>
                 <class>io.herald.datapath.pods.silence.PodHistory*</class>
                 <class>io.herald.datapath.connections.routing.RingVerifier*</class>
                 <class>io.herald.datapath.pods.silence.SilentPods*</class>
                 <class>io.herald.datapath.pods.silence.SkipDelay*</class>
-                <class>io.herald.datapath.pods.ledger.StartupEntries*</class>
               </targetClasses>
               <targetTests>
                 <class>io.herald.*Test</class>

@@ -1,6 +1,5 @@
 package io.herald.datapath;
 
-import io.herald.datapath.kernel.Conntrack;
 import io.herald.datapath.kernel.Kernel;
 import io.herald.datapath.kernel.LeasedTable;
 import io.herald.datapath.kernel.Nft;
@@ -9,16 +8,7 @@ import io.herald.datapath.local.GatewayTable;
 import io.herald.datapath.local.Gateways;
 import io.herald.datapath.local.VirtualMacs;
 import io.herald.datapath.local.script.PingRules;
-import io.herald.datapath.pods.PodProbes;
-import io.herald.datapath.pods.SilentPodDetector;
-import io.herald.datapath.pods.ledger.DeadPodResets;
-import io.herald.datapath.pods.ledger.Destination;
-import io.herald.datapath.pods.ledger.Detours;
-import io.herald.datapath.pods.ledger.Detours.Detour;
-import io.herald.datapath.pods.ledger.HeldPorts;
-import io.herald.datapath.pods.ledger.StartupEntries;
-import io.herald.datapath.pods.script.DetourRules;
-import io.herald.datapath.pods.script.HoldRules;
+import io.herald.datapath.pods.PodRules;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
@@ -38,7 +28,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +35,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,9 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>virtual MAC addresses ({@link VirtualMacs});
- *   <li>skipping the pods of dead nodes ({@link DetourRules} and {@link DeadPodResets}), and those
- *       that the {@link SilentPodDetector} finds, and waiting for a silent node that has all pods
- *       ({@link HeldPorts});
+ *   <li>skipping, holding and resetting the traffic for pods that have failed ({@link PodRules});
  *   <li>answering ping ({@link PingRules});
  *   <li>sending replies through a pool's gateway ({@link GatewayTable}).
  * </ul>
@@ -72,23 +58,13 @@ public final class AddressRules implements AutoCloseable {
   // These phrases complete the message "this node cannot".
   static final String SKIPPING = "skip dead pods";
   static final String HOLDING = "wait for the pods of silent nodes";
+  static final String RESETTING = "reset the connections to pods that have ended";
 
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /**
-   * How long the rules that skip dead pods keep working after the speaker has stopped. The time is
-   * short, because these rules contain pod addresses, which nothing updates without a speaker.
-   */
-  private static final Duration DETOUR_LEASE = Duration.ofSeconds(20);
-
   private static final Duration PING_LEASE = Duration.ofMinutes(10);
 
-  /**
-   * The settings of the features that this class maintains.
-   *
-   * @param silentNodeTimeout how long a node must have been dead before the TCP connections to its
-   *     pods are reset. The wait is never shorter than {@code DeadPodResets.MIN_WAIT}
-   */
+  /** The settings of the features that this class maintains. */
   public record Options(
       boolean skipDeadPods, boolean answerPing, boolean virtualMacs, Duration silentNodeTimeout) {}
 
@@ -98,11 +74,13 @@ public final class AddressRules implements AutoCloseable {
    *
    * @param skippedPods for each Service address, the IP addresses of the pods on dead nodes that
    *     get no new connections
+   * @param conntrackSweeps how often this speaker has read the whole conntrack table to clean it
    * @param problems the error message of each feature that does not work, keyed by a phrase such as
    *     "answer ping"
    */
   public record Status(
       Map<IpAddress, Set<IpAddress>> skippedPods,
+      long conntrackSweeps,
       long pingableAddresses,
       VirtualMacStatus virtualMacs,
       List<GatewayStatus> gateways,
@@ -120,7 +98,6 @@ public final class AddressRules implements AutoCloseable {
 
   private final String node;
   private final Options options;
-  private final SilentPodDetector silentPods;
   private final Loop loop = new Loop("herald-served", this::round);
   private final AtomicBoolean changed = new AtomicBoolean();
   private final AtomicBoolean beaconsRequested = new AtomicBoolean();
@@ -129,20 +106,14 @@ public final class AddressRules implements AutoCloseable {
   private volatile NodeView nodes = NodeView.EMPTY;
   private final AtomicReference<Map<String, Long>> deadSince = new AtomicReference<>(Map.of());
   private volatile Status status =
-      new Status(Map.of(), 0, VirtualMacStatus.NONE, List.of(), Map.of());
+      new Status(Map.of(), 0, 0, VirtualMacStatus.NONE, List.of(), Map.of());
   private volatile Runnable listener = () -> {};
 
   // Only the thread of the loop uses the fields below, until that thread has ended.
   private final VirtualMacs macs;
-  private final LeasedTable detourTable;
-  private final LeasedTable holdTable;
+  private final PodRules pods;
   private final LeasedTable pingTable;
   private final GatewayTable gatewayTable;
-  private final Detours detours = new Detours();
-  private final DeadPodResets resets;
-  private final StartupEntries startupEntries = new StartupEntries();
-  private final HeldPorts heldPorts = new HeldPorts();
-  private final PodProbes podProbes = new PodProbes();
   private final Map<String, String> problems = new HashMap<>();
   private PingScript ping = new PingScript(List.of(), List.of(), "");
   private HostState host = HostState.PLAIN;
@@ -153,14 +124,11 @@ public final class AddressRules implements AutoCloseable {
       Nft nft,
       VirtualMacIo wire,
       Gateways.Network gateways,
-      SilentPodDetector silentPods) {
+      PodRules pods) {
     this.node = node;
     this.options = options;
-    this.silentPods = silentPods;
-    resets = new DeadPodResets(options.silentNodeTimeout());
+    this.pods = pods;
     macs = new VirtualMacs(nft, wire, System.nanoTime());
-    detourTable = new LeasedTable(nft, DetourRules.TABLE, DETOUR_LEASE);
-    holdTable = new LeasedTable(nft, HoldRules.TABLE, DETOUR_LEASE);
     pingTable = new LeasedTable(nft, PingRules.TABLE, PING_LEASE);
     gatewayTable = new GatewayTable(nft, wire, new Gateways(gateways, this::wake));
   }
@@ -175,9 +143,9 @@ public final class AddressRules implements AutoCloseable {
       Nft nft,
       VirtualMacIo wire,
       Gateways.Network gateways,
-      SilentPodDetector silentPods) {
-    AddressRules rules = new AddressRules(node, options, nft, wire, gateways, silentPods);
-    silentPods.listen(rules::wake);
+      PodRules pods) {
+    AddressRules rules = new AddressRules(node, options, nft, wire, gateways, pods);
+    pods.listen(rules::wake);
     rules.loop.start();
     return rules;
   }
@@ -242,16 +210,16 @@ public final class AddressRules implements AutoCloseable {
     if (table.isPresent() && own != null) {
       DataPlane dataPlane = DataPlane.of(node, reports);
       boolean replaced = !dataPlane.allows(Feature.ADDRESS_RULES);
-      List<NodeRulesAddress> current = isTableMaintained() && !replaced ? table.get() : List.of();
+      Optional<List<NodeRulesAddress>> usable =
+          table.filter(unused -> isTableMaintained() && !replaced);
+      List<NodeRulesAddress> current = usable.orElse(List.of());
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
-      List<NodeRulesAddress> withPods =
-          dataPlane.allows(Feature.SKIPPING_PODS) ? current : List.of();
-      Map<IpAddress, Set<IpAddress>> skipped = syncDetours(withPods, own);
-      syncHeldPorts(withPods);
+      syncPods(usable.filter(unused -> dataPlane.allows(Feature.SKIPPING_PODS)), own);
       Status next =
           new Status(
-              skipped,
+              pods.skippedPods(),
+              pods.sweeps(),
               syncPing(current, own),
               virtual,
               // Give the gateway rules all announced addresses even if another speaker runs without
@@ -268,7 +236,7 @@ public final class AddressRules implements AutoCloseable {
         listener.run();
       }
       pause = Math.min(pause, macs.nextBeaconsIn(System.nanoTime()));
-      pause = Math.min(pause, resets.nextDueIn(System.nanoTime()));
+      pause = Math.min(pause, pods.nextRoundIn(System.nanoTime()));
     }
     // Sleep only if no input has changed during this iteration. The flag is needed because waiting
     // for the nft process may have consumed the permit of LockSupport.unpark.
@@ -300,6 +268,7 @@ public final class AddressRules implements AutoCloseable {
             });
     return new Status(
         Map.of(),
+        pods.sweeps(),
         0,
         new VirtualMacStatus(KubeProxy.REPLACED, Map.of(), Map.of()),
         List.of(),
@@ -369,125 +338,12 @@ public final class AddressRules implements AutoCloseable {
                 Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet())));
   }
 
-  private Map<IpAddress, Set<IpAddress>> syncDetours(
-      List<NodeRulesAddress> current, SpeakerReport own) throws InterruptedException {
-    Map<String, Long> declaredDeadAt = options.skipDeadPods() ? deadSince.get() : Map.of();
-    Set<String> dead = declaredDeadAt.keySet();
-    silentPods.update(current, own.links(), dead);
-    Set<Destination> silent = silentPods.skipped();
-    long now = System.nanoTime();
-    List<Detour> needed =
-        detours.update(dead.isEmpty() && silent.isEmpty() ? List.of() : current, dead, silent, now);
-    Map<IpAddress, Set<IpAddress>> skipped = new HashMap<>();
-    for (Detour detour : needed) {
-      detour.skipped().stream()
-          .filter(pod -> dead.contains(pod.node()))
-          .forEach(
-              pod ->
-                  skipped
-                      .computeIfAbsent(detour.address(), unused -> new HashSet<>())
-                      .add(pod.address()));
-    }
-    boolean loaded =
-        attempt(
-            SKIPPING,
-            () -> {
-              boolean replaced = detourTable.sync(DetourRules.script(needed), now);
-              silentPods.confirmDetours(silent);
-              // Redirect existing flows away from dead pods if the nftables table or the set of
-              // those pods has changed. The table alone does not show a node's death if it already
-              // avoided the node's pods because they did not answer.
-              if (!skipped.isEmpty() && (replaced || !skipped.equals(status.skippedPods()))) {
-                log.atInfo()
-                    .addKeyValue("nodes", dead)
-                    .addKeyValue("ports", needed.size())
-                    .log("skipping the pods of dead nodes");
-                redirectFlows(skipped);
-              }
-              resetConnections(options.skipDeadPods() ? current : List.of(), declaredDeadAt, now);
-              deleteStartupEntries(options.skipDeadPods() ? current : List.of(), now);
-            });
-    return loaded ? skipped : Map.of();
-  }
-
-  /**
-   * Deletes the conntrack entries of the UDP flows and unanswered connections to the given dead
-   * pods, so that their next packet is translated to a live pod. Established TCP connections keep
-   * their entries, because they can survive a short outage.
-   */
-  private static void redirectFlows(Map<IpAddress, Set<IpAddress>> podsByAddress)
-      throws IOException {
-    Conntrack.delete(
-        flow ->
-            (flow.isUdp() || !flow.answered())
-                && podsByAddress.getOrDefault(flow.destination(), Set.of()).contains(flow.pod()));
-  }
-
-  /**
-   * Deletes the conntrack entries of the TCP connections to the pods of dead nodes. The client's
-   * next packet then goes to a live pod, which answers with a reset.
-   */
-  private void resetConnections(
-      List<NodeRulesAddress> current, Map<String, Long> declaredDeadAt, long now)
-      throws IOException {
-    Set<Destination> due = resets.due(current, declaredDeadAt, nodes, now);
-    Set<Destination> recent = resets.recentlyReset(now);
-    if (due.isEmpty() && recent.isEmpty()) {
-      return;
-    }
-    int count =
-        Conntrack.delete(
-            flow -> {
-              var pod = new Destination(flow.destination(), flow.port(), flow.pod());
-              return flow.isTcp()
-                  && (due.contains(pod) || (!flow.answered() && recent.contains(pod)));
-            });
-    resets.confirm(due, now);
-    if (!due.isEmpty()) {
-      log.atInfo()
-          .addKeyValue("connections", count)
-          .log("resetting the connections to the pods of dead nodes");
-    }
-  }
-
-  /** Deletes the unanswered conntrack entries that {@link StartupEntries} selects. */
-  private void deleteStartupEntries(List<NodeRulesAddress> current, long now) throws IOException {
-    Optional<Predicate<Destination>> unwanted = startupEntries.due(current, now);
-    if (unwanted.isEmpty()) {
-      return;
-    }
-    int count =
-        Conntrack.delete(
-            flow ->
-                flow.isTcp()
-                    && !flow.answered()
-                    && unwanted
-                        .get()
-                        .test(new Destination(flow.destination(), flow.port(), flow.pod())));
-    if (count > 0) {
-      log.atInfo()
-          .addKeyValue("connections", count)
-          .log("resetting the connections that lead to no pod");
-    }
-  }
-
-  /**
-   * Updates the rules that drop the packets of unknown connections while all pods are on silent
-   * nodes; see {@link HeldPorts}. The rules are off if the silent-node timeout is zero. That
-   * setting turns off passing packets between nodes, so the connections could not continue anyway.
-   */
-  private void syncHeldPorts(List<NodeRulesAddress> current) throws InterruptedException {
-    long now = System.nanoTime();
-    Set<String> silent = new HashSet<>(deadSince.get().keySet());
-    silent.addAll(nodes.down());
-    HeldPorts.Result held =
-        heldPorts.update(
-            options.silentNodeTimeout().isZero() ? List.of() : current,
-            silent,
-            podProbes.collect(now),
-            now);
-    attempt(HOLDING, () -> holdTable.sync(HoldRules.script(held.ports()), now));
-    podProbes.start(held.probes(), now);
+  private void syncPods(Optional<List<NodeRulesAddress>> current, SpeakerReport own)
+      throws InterruptedException {
+    pods.decide(current, own.links(), deadSince.get(), nodes);
+    attempt(SKIPPING, pods::loadDetours);
+    attempt(HOLDING, pods::loadHolds);
+    attempt(RESETTING, pods::cleanConntrack);
   }
 
   private long syncPing(List<NodeRulesAddress> current, SpeakerReport own)
@@ -531,13 +387,10 @@ public final class AddressRules implements AutoCloseable {
         attempt(
             "remove its rules, which expire by themselves",
             () -> {
-              detourTable.sync("", 0);
-              holdTable.sync("", 0);
-              podProbes.close();
+              pods.remove();
               pingTable.sync("", 0);
               gatewayTable.remove();
               macs.remove();
-              silentPods.stopAndDelete();
             });
       }
     } catch (InterruptedException e) {

@@ -4,7 +4,7 @@ import io.herald.datapath.kernel.Conntrack;
 import io.herald.datapath.kernel.Kernel;
 import io.herald.datapath.kernel.LeasedTable;
 import io.herald.datapath.kernel.Nft;
-import io.herald.datapath.pods.ledger.HeldPorts;
+import io.herald.datapath.pods.ledger.PodDecisions.HeldPort;
 import io.herald.datapath.pods.script.DetourRules;
 import io.herald.datapath.pods.script.HoldRules;
 import io.herald.model.net.IpAddress;
@@ -90,7 +90,7 @@ public final class RuleSelfTest implements AutoCloseable {
           AddressRules.SKIPPING, () -> check(DetourRules.TABLE, DetourRules.sample(addresses)));
     }
     if (!options.silentNodeTimeout().isZero()) {
-      var ports = addresses.stream().map(address -> new HeldPorts.Port(address, 1)).toList();
+      var ports = addresses.stream().map(address -> new HeldPort(address, 1)).toList();
       tests.put(AddressRules.HOLDING, () -> check(HoldRules.TABLE, HoldRules.script(ports)));
     }
     var connection = new TcpConnection(EXAMPLES.get(0), 1, EXAMPLES.get(0), 1);

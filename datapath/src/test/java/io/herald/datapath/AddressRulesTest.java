@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.herald.datapath.kernel.FakeNft;
 import io.herald.datapath.kernel.Nft;
 import io.herald.datapath.local.FakeNetwork;
+import io.herald.datapath.pods.PodRules;
 import io.herald.datapath.pods.SilentPodDetector;
+import io.herald.datapath.pods.SynSender;
 import io.herald.datapath.pods.script.DetourRules;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
@@ -25,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,7 +104,7 @@ class AddressRulesTest {
             refusing,
             new IdleWire(),
             new FakeNetwork(),
-            idleDetector())) {
+            podRules(skip, refusing, unwanted -> 0))) {
       var initial = rules.status();
       rules.updateReports(reports);
       rules.updateDeadNodes(Set.of("b"));
@@ -132,7 +136,7 @@ class AddressRulesTest {
             FakeNft.running((script, arguments) -> ""),
             new IdleWire(),
             new FakeNetwork(),
-            idleDetector())) {
+            podRules(false, FakeNft.running((script, arguments) -> ""), unwanted -> 0))) {
       rules.updateReports(reports);
       rules.updateTable(
           List.of(
@@ -165,7 +169,13 @@ class AddressRulesTest {
             });
     var options = new AddressRules.Options(true, true, false, ThreeNodes.TIMEOUT);
     try (var rules =
-        AddressRules.start("a", options, nft, new IdleWire(), new FakeNetwork(), idleDetector())) {
+        AddressRules.start(
+            "a",
+            options,
+            nft,
+            new IdleWire(),
+            new FakeNetwork(),
+            podRules(true, nft, unwanted -> 0))) {
       rules.updateReports(reports);
       rules.updateDeadNodes(Set.of("b"));
       rules.updateTable(List.of(WEB));
@@ -175,12 +185,49 @@ class AddressRulesTest {
     }
   }
 
-  private static SilentPodDetector idleDetector() {
-    return new SilentPodDetector(
-        "a",
-        true,
-        FakeNft.running((script, arguments) -> ""),
-        (pod, port) -> Optional.empty(),
-        pods -> {});
+  @Test
+  void sweepThatTakesLong_doesNotDelayTheSkippingOfADeadPod() {
+    var sweeping = new CompletableFuture<Integer>();
+    var nft = FakeNft.running((script, arguments) -> "");
+    try (var rules = startSkipping(podRules(true, nft, unwanted -> sweeping.join()), nft)) {
+      await().until(() -> rules.status().conntrackSweeps() == 1);
+
+      rules.updateDeadNodes(Set.of("b"));
+
+      await().until(() -> !rules.status().skippedPods().isEmpty());
+      sweeping.complete(0);
+      await().until(() -> rules.status().conntrackSweeps() == 2);
+    }
+  }
+
+  @Test
+  void sweepThatFails_isReported_andRepeated() {
+    var attempts = new AtomicInteger();
+    var nft = FakeNft.running((script, arguments) -> "");
+    PodRules.ConntrackPass failsOnce =
+        unwanted -> {
+          if (attempts.incrementAndGet() == 1) {
+            throw new IOException("no buffer space");
+          }
+          return 0;
+        };
+    try (var rules = startSkipping(podRules(true, nft, failsOnce), nft)) {
+      await().until(() -> rules.status().problems().containsValue("no buffer space"));
+      await().until(() -> rules.status().problems().isEmpty());
+    }
+  }
+
+  private static AddressRules startSkipping(PodRules pods, Nft nft) {
+    var options = new AddressRules.Options(true, false, false, ThreeNodes.TIMEOUT);
+    var rules = AddressRules.start("a", options, nft, new IdleWire(), new FakeNetwork(), pods);
+    rules.updateReports(ThreeNodes.reports());
+    rules.updateTable(List.of(WEB));
+    return rules;
+  }
+
+  private static PodRules podRules(boolean skips, Nft nft, PodRules.ConntrackPass conntrack) {
+    SynSender nowhere = (pod, port) -> Optional.empty();
+    var detector = new SilentPodDetector("a", skips, nft, nowhere, pods -> {});
+    return new PodRules("a", skips, ThreeNodes.TIMEOUT, nft, detector, nowhere, conntrack);
   }
 }

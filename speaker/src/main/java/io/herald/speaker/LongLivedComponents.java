@@ -13,8 +13,11 @@ import io.herald.datapath.AddressRules;
 import io.herald.datapath.NodeRules;
 import io.herald.datapath.RuleSelfTest;
 import io.herald.datapath.connections.ConnectionRules;
+import io.herald.datapath.kernel.Conntrack;
 import io.herald.datapath.kernel.Nft;
+import io.herald.datapath.pods.PodRules;
 import io.herald.datapath.pods.SilentPodDetector;
+import io.herald.datapath.pods.SynSender;
 import io.herald.health.deadnodes.WithdrawnPods;
 import io.herald.health.heartbeat.ClusterIdentity;
 import io.herald.health.heartbeat.HeartbeatSettings;
@@ -179,13 +182,14 @@ public final class LongLivedComponents implements AutoCloseable {
             spread.answerPing(),
             spread.enabled() && spread.virtualMacs(),
             silentNodeTimeout);
+    SynSender syns = new RawSyns()::send;
     var silentPods =
         closeOnExit(
             new SilentPodDetector(
                 node,
                 spread.skipDeadPods(),
                 Nft.INSTALLED,
-                new RawSyns()::send,
+                syns,
                 new SilentPodEvents(
                     node,
                     message -> NodeEvents.warn(settings, EventReason.PODS_SILENT, message),
@@ -199,7 +203,14 @@ public final class LongLivedComponents implements AutoCloseable {
                 Nft.INSTALLED,
                 packets.virtualMacs(),
                 new GatewayNetwork(packets),
-                silentPods));
+                new PodRules(
+                    node,
+                    spread.skipDeadPods(),
+                    silentNodeTimeout,
+                    Nft.INSTALLED,
+                    silentPods,
+                    syns,
+                    Conntrack::delete)));
     packets.onReclaim(addressRules::reclaimVirtualMacs);
     var connectionRules =
         closeOnExit(

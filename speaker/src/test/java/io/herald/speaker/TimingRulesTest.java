@@ -8,7 +8,6 @@ import io.herald.bootstrap.downing.DowningRule;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.settings.SettingsException;
 import io.herald.bootstrap.settings.SettingsLoader;
-import io.herald.datapath.pods.ledger.DeadPodResets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
@@ -108,14 +107,22 @@ class TimingRulesTest {
                 .plus(constant("placement.spread.SpreadPlanner.LISTING_MARGIN")),
             constant("datapath.connections.script.Schema.RULES_LEASE"),
             "The node rules outlast the longest wait for a silent node."),
-        notAfter(
-            setting("node-rules.silent-node-timeout"),
-            deadPodWait(),
-            "Connections to a node's pods wait at least as long as those through the node."),
         before(
-            takeoverTime().plus(deadPodWait()),
-            constant("datapath.pods.ledger.DeadPodResets.REMEMBERED_FOR"),
-            "A dead node's pods are still known when the connections to them are reset."));
+            constant("datapath.pods.ledger.SweepSchedule.MAX_DELAY"),
+            constant("datapath.pods.ledger.PodLedger.RECORD_LIFETIME"),
+            "A pod that has left is still known when a sweep finds its connections."),
+        before(
+            constant("datapath.pods.ledger.PodLedger.PROXY_DELAY"),
+            constant("datapath.pods.ledger.PodLedger.RECORD_LIFETIME"),
+            "A dead pod is known for as long as kube-proxy may choose it."),
+        before(
+            constant("datapath.pods.SynProbes.TIMEOUT"),
+            constant("datapath.pods.ledger.PodLedger.CHECK_INTERVAL"),
+            "A probe has timed out before its pod gets the next one."),
+        before(
+            constant("datapath.pods.SilentPodDetector.IDLE_INTERVAL"),
+            constant("datapath.pods.ledger.SweepSchedule.SAMPLING_DELAY"),
+            "A new address counts as used until the SYNs of its clients are recorded."));
   }
 
   @TestFactory
@@ -131,10 +138,10 @@ class TimingRulesTest {
             "An idle speaker renews the sampling rules before they expire."),
         before(
             constant("datapath.pods.SilentPodDetector.OVERDUE"),
-            constant("datapath.pods.SilentPodDetector.TIMEOUT"),
+            constant("datapath.pods.SynProbes.TIMEOUT"),
             "The probes of a pod can start before a client's SYN counts as unanswered."),
         before(
-            constant("datapath.pods.SilentPodDetector.TIMEOUT")
+            constant("datapath.pods.SynProbes.TIMEOUT")
                 .plus(constant("datapath.pods.SilentPodDetector.BUSY_INTERVAL")),
             constant("datapath.pods.silence.PodHistory.SLOW_INTERVAL"),
             "A probe of a silent pod has its result before the next one is sent."),
@@ -466,14 +473,6 @@ class TimingRulesTest {
   /** Returns the time from a node's death until its addresses move. */
   private static Term takeoverTime() {
     return setting("liveness.hello-deadline").plus(setting("liveness.takeover-delay"));
-  }
-
-  private static Term deadPodWait() {
-    return setting("node-rules.silent-node-timeout")
-        .map(
-            timeout ->
-                (Duration)
-                    field("datapath.pods.ledger.DeadPodResets.wait", new DeadPodResets(timeout)));
   }
 
   private static Term manyLost() {

@@ -1,10 +1,13 @@
 package io.herald.actors.serialization;
 
+import com.google.protobuf.ByteString;
 import io.herald.actors.serialization.proto.ServedPart;
 import io.herald.actors.serialization.proto.VirtualMacReport;
 import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.NodeRulesAddress.OtherPods;
 import io.herald.model.report.VirtualMacStatus;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.table.Table;
@@ -41,13 +44,19 @@ final class NodeRulesAddressMapping {
       }
       served.ports().forEach(port -> entry.addPorts(toProto(port, nodes)));
       served.gateway().map(ProtoMapping::toProto).ifPresent(entry::setGateway);
-      entry.setListsAllPods(served.unreadyPods().isPresent());
-      served.unreadyPods().orElse(Set.of()).stream()
-          .sorted()
-          .forEach(pod -> entry.addUnreadyPods(ProtoMapping.toProto(pod)));
+      OtherPods others = served.otherPods().orElse(OtherPods.NONE);
+      entry
+          .setListsAllPods(served.otherPods().isPresent())
+          .addAllOtherPods(toProto(others.addresses()))
+          .addAllTerminatingPods(toProto(others.terminating()))
+          .setUnprobed(!served.probed());
       builder.addEntries(entry);
     }
     return builder.addAllNodes(nodes.keySet()).build();
+  }
+
+  private static List<ByteString> toProto(Set<IpAddress> pods) {
+    return pods.stream().sorted().map(ProtoMapping::toProto).toList();
   }
 
   private static ServedPart.Port toProto(NodeRulesAddress.Port port, Map<String, Integer> nodes) {
@@ -90,10 +99,14 @@ final class NodeRulesAddressMapping {
             .map(ProtoMapping::fromProto),
         entry.getListsAllPods()
             ? Optional.of(
-                entry.getUnreadyPodsList().stream()
-                    .map(ProtoMapping::fromProto)
-                    .collect(Collectors.toUnmodifiableSet()))
-            : Optional.empty());
+                new OtherPods(
+                    fromProto(entry.getOtherPodsList()), fromProto(entry.getTerminatingPodsList())))
+            : Optional.empty(),
+        !entry.getUnprobed());
+  }
+
+  private static Set<IpAddress> fromProto(List<ByteString> pods) {
+    return pods.stream().map(ProtoMapping::fromProto).collect(Collectors.toSet());
   }
 
   private static NodeRulesAddress.Port fromProto(ServedPart.Port port, List<String> nodes) {

@@ -2,12 +2,15 @@ package io.herald.datapath.kernel;
 
 import static io.herald.datapath.kernel.Netlink.attribute;
 
+import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.TcpConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Reads and deletes the kernel's connection tracking entries through netlink, which needs {@code
@@ -29,6 +33,7 @@ public final class Conntrack {
   private static final int REPLY = 2;
   private static final int STATUS = 3;
   private static final int PROTOCOL_INFO = 4;
+  private static final int TIMEOUT = 7;
   private static final int ZONE = 18;
   private static final int TUPLE_IP = 1;
   private static final int TUPLE_PROTOCOL = 2;
@@ -39,6 +44,9 @@ public final class Conntrack {
   private static final int IPV6_SOURCE = 3;
   private static final int TCP_INFO = 1;
   private static final int TCP_STATE = 1;
+  private static final int TCP_CLIENT_FLAGS = 4;
+  private static final int DATA_UNACKNOWLEDGED = 0x10;
+  private static final int DEFAULT_UNACKNOWLEDGED_TIMEOUT = 300;
   private static final int ESTABLISHED = 3;
   private static final int TIME_WAIT = 7;
   private static final int SEEN_REPLY = 0x2;
@@ -46,42 +54,25 @@ public final class Conntrack {
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
   private static final int MAX_REQUEST = 128;
-  private static final int TCP = 6;
-  private static final int UDP = 17;
   private static final int FAMILY_HEADER = 4;
 
   /**
-   * One connection tracking entry.
-   *
-   * @param destination the address to which the client sends
-   * @param port the port to which the client sends, or 0 if the protocol has none
-   * @param pod the destination after address translation
-   * @param answered whether a reply has been seen
-   * @param assured whether the flow has had repeated traffic in both directions, which for TCP
-   *     means that the handshake was completed
-   * @param open whether the entry is an established TCP connection, or another flow with repeated
-   *     traffic in both directions
+   * The seconds that an entry has left just after a packet, while data is not acknowledged. An
+   * entry with fewer has therefore seen no packet for the difference.
    */
-  public record Flow(
-      int protocol,
-      IpAddress client,
-      IpAddress destination,
-      int port,
-      IpAddress pod,
-      boolean answered,
-      boolean assured,
-      boolean open) {
-
-    public boolean isTcp() {
-      return protocol == TCP;
-    }
-
-    public boolean isUdp() {
-      return protocol == UDP;
-    }
-  }
+  private static final int UNACKNOWLEDGED_TIMEOUT =
+      Math.min(tcpTimeout("unacknowledged"), tcpTimeout("established"));
 
   private Conntrack() {}
+
+  private static int tcpTimeout(String name) {
+    Path sysctl = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_" + name);
+    try (Stream<String> lines = Files.lines(sysctl)) {
+      return lines.findFirst().map(Integer::parseInt).orElse(DEFAULT_UNACKNOWLEDGED_TIMEOUT);
+    } catch (IOException | UncheckedIOException e) {
+      return DEFAULT_UNACKNOWLEDGED_TIMEOUT;
+    }
+  }
 
   /**
    * Returns the conntrack entries of those connections that have one, without reading the whole
@@ -143,7 +134,7 @@ public final class Conntrack {
     Netlink.putAttribute(
         addresses, source + 1, ByteBuffer.wrap(connection.destination().toBytes()));
     ByteBuffer ports = Netlink.buffer(MAX_REQUEST);
-    Netlink.putAttribute(ports, PROTOCOL_NUMBER, ByteBuffer.wrap(new byte[] {TCP}));
+    Netlink.putAttribute(ports, PROTOCOL_NUMBER, ByteBuffer.wrap(new byte[] {Flow.TCP}));
     Netlink.putAttribute(ports, SOURCE_PORT, port(connection.sourcePort()));
     Netlink.putAttribute(ports, DESTINATION_PORT, port(connection.destinationPort()));
     ByteBuffer tuple = Netlink.buffer(MAX_REQUEST);
@@ -218,17 +209,37 @@ public final class Conntrack {
     int protocol =
         Byte.toUnsignedInt(attribute(entry, ORIGINAL, TUPLE_PROTOCOL, PROTOCOL_NUMBER).get());
     int status = attribute(entry, STATUS).getInt();
-    ByteBuffer port = attribute(entry, ORIGINAL, TUPLE_PROTOCOL, DESTINATION_PORT);
-    ByteBuffer tcpState = attribute(entry, PROTOCOL_INFO, TCP_INFO, TCP_STATE);
     return new Flow(
         protocol,
         address(attribute(entry, ORIGINAL, TUPLE_IP, source)),
+        readPort(attribute(entry, ORIGINAL, TUPLE_PROTOCOL, SOURCE_PORT)),
         address(attribute(entry, ORIGINAL, TUPLE_IP, destination)),
-        port.hasRemaining() ? port.getChar() : 0,
+        readPort(attribute(entry, ORIGINAL, TUPLE_PROTOCOL, DESTINATION_PORT)),
         address(attribute(entry, REPLY, TUPLE_IP, source)),
+        readPort(attribute(entry, REPLY, TUPLE_PROTOCOL, SOURCE_PORT)),
         (status & SEEN_REPLY) != 0,
         (status & ASSURED) != 0,
-        (status & ASSURED) != 0 && (!tcpState.hasRemaining() || tcpState.get() == ESTABLISHED));
+        tcpState(entry));
+  }
+
+  private static int readPort(ByteBuffer value) {
+    return value.hasRemaining() ? value.getChar() : 0;
+  }
+
+  private static Flow.TcpState tcpState(ByteBuffer entry) {
+    ByteBuffer state = attribute(entry, PROTOCOL_INFO, TCP_INFO, TCP_STATE);
+    if (!state.hasRemaining() || state.get() != ESTABLISHED) {
+      return Flow.TcpState.OTHER;
+    }
+    ByteBuffer flags = attribute(entry, PROTOCOL_INFO, TCP_INFO, TCP_CLIENT_FLAGS);
+    ByteBuffer timeout = attribute(entry, TIMEOUT);
+    // The kernel rounds the remaining time down, so 2 s less means more than a second of silence.
+    boolean stalled =
+        flags.hasRemaining()
+            && (flags.get() & DATA_UNACKNOWLEDGED) != 0
+            && timeout.hasRemaining()
+            && timeout.getInt() <= UNACKNOWLEDGED_TIMEOUT - 2;
+    return stalled ? Flow.TcpState.STALLED : Flow.TcpState.ESTABLISHED;
   }
 
   private static IpAddress address(ByteBuffer value) {

@@ -1,7 +1,6 @@
 package io.herald.datapath.pods;
 
 import io.herald.datapath.kernel.Conntrack;
-import io.herald.datapath.kernel.Conntrack.Flow;
 import io.herald.datapath.kernel.LeasedTable;
 import io.herald.datapath.kernel.NfTables;
 import io.herald.datapath.kernel.Nft;
@@ -9,7 +8,7 @@ import io.herald.datapath.pods.ledger.Destination;
 import io.herald.datapath.pods.script.SampleRules;
 import io.herald.datapath.pods.script.SampleRules.Sample;
 import io.herald.datapath.pods.silence.SilentPods;
-import io.herald.datapath.pods.silence.SilentPods.Reply;
+import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the <i>silent</i> pods, which are ready but do not answer the clients that connect through
  * this node. In each round, the detector reads the SYNs that {@link SampleRules} has recorded,
- * looks them up in conntrack, and sends the probes that {@link SilentPods} asks for. {@code
- * AddressRules} then sends new connections to other pods. The detector has its own thread, so that
- * a failover never waits for it. Thread-safe.
+ * looks them up in conntrack, and sends the probes that {@link SilentPods} asks for. {@link
+ * PodRules} then sends new connections to other pods. The detector has its own thread, so that a
+ * failover never waits for it. Thread-safe.
  */
 public final class SilentPodDetector implements AutoCloseable {
 
@@ -67,22 +67,10 @@ public final class SilentPodDetector implements AutoCloseable {
   /** The age from which a client's unanswered SYN causes probes of the pod that it was sent to. */
   private static final Duration OVERDUE = Duration.ofMillis(100);
 
-  /** How long a pod has to answer the SYN of a client or a probe before it counts as missed. */
-  private static final Duration TIMEOUT = Duration.ofMillis(400);
-
   private static final Duration LEASE = Duration.ofMinutes(10);
 
   /** The maximum number of unresponsive pods that are listed for operators. */
   private static final int MAX_REPORTED = 100;
-
-  /** Sends the TCP SYNs that test whether a pod answers. Only the detector's thread calls it. */
-  public interface SynSender {
-    /**
-     * Sends one TCP SYN from this node, without ever completing the connection. The result is empty
-     * if the kernel has not sent it.
-     */
-    Optional<TcpConnection> send(IpAddress pod, int port);
-  }
 
   /**
    * The arguments of the latest call of {@link #update}.
@@ -93,15 +81,12 @@ public final class SilentPodDetector implements AutoCloseable {
 
   private record PendingSample(Sample sample, long sentAt) {}
 
-  private record PendingProbe(Destination destination, TcpConnection connection, long sentAt) {}
-
   private final boolean skips;
-  private final SynSender sender;
   private final Consumer<List<SilentPod>> onReport;
   private final Loop loop = new Loop("herald-samples", this::round);
+  private final Set<IpAddress> visited = ConcurrentHashMap.newKeySet();
 
   private volatile Optional<Inputs> inputs = Optional.empty();
-  private volatile Set<Destination> detoured = Set.of();
   private volatile Set<Destination> skipped = Set.of();
   private volatile List<SilentPod> report = List.of();
   private volatile List<ClientAnswer> answers = List.of();
@@ -113,11 +98,10 @@ public final class SilentPodDetector implements AutoCloseable {
   private final LeasedTable sampleTable;
   private final SilentPods pods;
   private final List<PendingSample> pendingSamples = new ArrayList<>();
-  private final List<PendingProbe> pendingProbes = new ArrayList<>();
+  private final SynProbes<Destination> probes;
   private Inputs applied = new Inputs(List.of(), List.of(), Set.of());
   private String script = "";
   private Set<Sample> seen = Set.of();
-  private Set<Destination> redirected = Set.of();
   private long syncedAt = System.nanoTime() - IDLE_INTERVAL.toNanos();
   private long sampledAt = System.nanoTime() - IDLE_AFTER.toNanos();
 
@@ -131,10 +115,10 @@ public final class SilentPodDetector implements AutoCloseable {
   public SilentPodDetector(
       String node, boolean skips, Nft nft, SynSender sender, Consumer<List<SilentPod>> onReport) {
     this.skips = skips;
-    this.sender = sender;
     this.onReport = onReport;
     sampleTable = new LeasedTable(nft, SampleRules.TABLE, LEASE);
     pods = new SilentPods(node);
+    probes = new SynProbes<>(sender, pods::recordProbe);
   }
 
   public void start() {
@@ -145,26 +129,26 @@ public final class SilentPodDetector implements AutoCloseable {
    * Sets the listener that is called when the set of pods that should get no new connections
    * changes. The listener must not block.
    */
-  public void listen(Runnable listener) {
+  void listen(Runnable listener) {
     onChange = listener;
   }
 
-  public void update(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {
+  void update(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {
     inputs = Optional.of(new Inputs(table, links, deadNodes));
   }
 
   /** Returns the pods that should get no new connections. */
-  public Set<Destination> skipped() {
+  Set<Destination> skipped() {
     return skipped;
   }
 
   /**
-   * Records that the nftables rules now send no new connections to these pods. The detector then
-   * deletes the conntrack entries of unanswered SYNs to them, so that those clients reach another
-   * pod when they retransmit.
+   * Returns the Service addresses to which external clients have sent a SYN since the last call.
    */
-  public void confirmDetours(Set<Destination> loaded) {
-    detoured = loaded;
+  List<IpAddress> takeVisitedAddresses() {
+    List<IpAddress> taken = List.copyOf(visited);
+    taken.forEach(visited::remove);
+    return taken;
   }
 
   /**
@@ -203,9 +187,11 @@ public final class SilentPodDetector implements AutoCloseable {
         syncRules(inputs.get(), now);
         readSamples();
         judgeSamples();
-        judgeProbes();
-        sendProbes();
-        redirectWaitingClients();
+        probes.collect();
+        pods.probes(System.nanoTime())
+            .forEach(
+                probe ->
+                    probes.send(probe.destination(), probe.destination().pod(), probe.podPort()));
       }
       problem = "";
     } catch (IOException e) {
@@ -216,7 +202,6 @@ public final class SilentPodDetector implements AutoCloseable {
       }
       problem = String.valueOf(e.getMessage());
       pendingSamples.clear();
-      pendingProbes.clear();
     }
     publish(System.nanoTime());
     boolean busy = problem.isEmpty() && (pods.isBusy() || now - sampledAt < IDLE_AFTER.toNanos());
@@ -250,6 +235,7 @@ public final class SilentPodDetector implements AutoCloseable {
             pendingSamples.add(
                 new PendingSample(sample, now - SampleRules.LIFETIME.minus(time).toNanos()));
             sampledAt = now;
+            visited.add(sample.connection().destination());
           }
         });
     pendingSamples.sort(Comparator.comparingLong(pending -> pending.sentAt() - now));
@@ -289,7 +275,7 @@ public final class SilentPodDetector implements AutoCloseable {
                     recent.add(
                         new ClientAnswer(link.name(), flow.destination(), pending.sentAt())));
       }
-      if (flow.assured() || age >= TIMEOUT.toNanos()) {
+      if (flow.assured() || age >= SynProbes.TIMEOUT.toNanos()) {
         pods.recordClient(destination, flow.answered(), now);
       } else {
         open.add(pending);
@@ -300,58 +286,6 @@ public final class SilentPodDetector implements AutoCloseable {
     }
     pendingSamples.retainAll(new HashSet<>(open));
     answers = List.copyOf(recent);
-  }
-
-  /**
-   * Looks up in conntrack whether pods have answered this node's test SYNs, and records the
-   * results. The conntrack entry of a SYN is deleted once it has been answered or has timed out.
-   */
-  private void judgeProbes() throws IOException {
-    long now = System.nanoTime();
-    Map<TcpConnection, Flow> flows =
-        Conntrack.find(pendingProbes.stream().map(PendingProbe::connection).toList());
-    Set<TcpConnection> finished = new HashSet<>();
-    for (PendingProbe probe : pendingProbes) {
-      Flow flow = flows.get(probe.connection());
-      Reply reply = flow == null ? Reply.REFUSED : flow.answered() ? Reply.ACCEPTED : Reply.NONE;
-      if (reply != Reply.NONE || now - probe.sentAt() >= TIMEOUT.toNanos()) {
-        pods.recordProbe(probe.destination(), reply);
-        finished.add(probe.connection());
-      }
-    }
-    pendingProbes.removeIf(probe -> finished.contains(probe.connection()));
-    Conntrack.delete(finished);
-  }
-
-  private void sendProbes() {
-    long now = System.nanoTime();
-    for (SilentPods.Probe probe : pods.probes(now)) {
-      Destination destination = probe.destination();
-      sender
-          .send(destination.pod(), probe.podPort())
-          .ifPresentOrElse(
-              connection ->
-                  pendingProbes.add(new PendingProbe(destination, connection, System.nanoTime())),
-              () -> pods.recordProbe(destination, Reply.NONE));
-    }
-  }
-
-  /**
-   * Deletes the conntrack entries of the unanswered SYNs to pods that have just stopped getting new
-   * connections, so that a retransmitted SYN reaches another pod. Connections that a pod has
-   * answered keep their entries.
-   */
-  private void redirectWaitingClients() throws IOException {
-    Set<Destination> current = detoured;
-    if (!redirected.containsAll(current)) {
-      Conntrack.delete(
-          flow ->
-              flow.isTcp()
-                  && !flow.answered()
-                  && current.contains(
-                      new Destination(flow.destination(), flow.port(), flow.pod())));
-    }
-    redirected = current;
   }
 
   private void publish(long now) {
@@ -380,7 +314,7 @@ public final class SilentPodDetector implements AutoCloseable {
    * Stops the thread and deletes the nftables table. If the thread does not end within {@link
    * #IDLE_INTERVAL}, the table stays.
    */
-  public void stopAndDelete() throws IOException, InterruptedException {
+  void stopAndDelete() throws IOException, InterruptedException {
     close();
     if (loop.join(IDLE_INTERVAL)) {
       sampleTable.sync("", 0);

@@ -1,4 +1,4 @@
-/** Samples the connections to pods and probes the pods, to find those that do not answer. */
+/** Keeps clients away from pods that have failed or ended. Start with {@code PodRules}. */
 @NullMarked
 package io.herald.datapath.pods;
 

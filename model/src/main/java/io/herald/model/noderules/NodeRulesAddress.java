@@ -2,14 +2,12 @@ package io.herald.model.noderules;
 
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
-import io.herald.model.snapshot.PodState;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.table.AddressEntry;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * The data that each node's nftables rules need about one announced address, so that they can skip
@@ -22,9 +20,10 @@ import java.util.function.Function;
  * @param ports the Service ports whose connections may go to pods on other nodes
  * @param gateway the router to which replies from the address are sent; empty if they follow the
  *     node's routing table
- * @param unreadyPods the addresses of the pods that are present but not ready. The Optional is
- *     empty if the entry may lack some pods, because there are too many, or because the allocator
- *     runs release 0.6.0 or earlier
+ * @param otherPods the pods that {@code ports} does not list. The Optional is empty if the entry
+ *     may lack some pods, because there are too many, or because the allocator runs release 0.6.0
+ *     or earlier
+ * @param probed whether the address's pods may be probed, which any of its Services can forbid
  */
 public record NodeRulesAddress(
     IpAddress address,
@@ -32,7 +31,8 @@ public record NodeRulesAddress(
     List<Cidr> pingSources,
     List<Port> ports,
     Optional<IpAddress> gateway,
-    Optional<Set<IpAddress>> unreadyPods)
+    Optional<OtherPods> otherPods,
+    boolean probed)
     implements AddressEntry {
 
   /** Creates an entry that lists only the ready pods. */
@@ -42,23 +42,36 @@ public record NodeRulesAddress(
       List<Cidr> pingSources,
       List<Port> ports,
       Optional<IpAddress> gateway) {
-    this(address, virtualMac, pingSources, ports, gateway, Optional.empty());
+    this(address, virtualMac, pingSources, ports, gateway, Optional.empty(), true);
+  }
+
+  /** Returns the IP addresses of all pods, or empty if this entry may lack some. */
+  public Optional<Set<IpAddress>> allPods() {
+    return otherPods.map(
+        others -> {
+          Set<IpAddress> all = new HashSet<>(others.addresses());
+          ports.forEach(port -> port.pods().forEach(pod -> all.add(pod.address())));
+          return all;
+        });
+  }
+
+  public boolean isTerminating(IpAddress pod) {
+    return otherPods.isPresent() && otherPods.get().terminating().contains(pod);
   }
 
   /**
-   * Returns a function that gives the state of the pod with an IP address. No pod counts as gone if
-   * this entry may lack some pods.
+   * The pods that are not ready, and all pods of Services with {@code externalTrafficPolicy:
+   * Local}. Release 0.7.0 lists neither the latter, nor which pods are terminating.
+   *
+   * @param terminating those of the addresses whose pods are terminating
    */
-  public Function<IpAddress, PodState> podStates() {
-    Set<IpAddress> ready = new HashSet<>();
-    ports.forEach(port -> port.pods().forEach(pod -> ready.add(pod.address())));
-    return pod -> {
-      if (ready.contains(pod)) {
-        return PodState.READY;
-      }
-      boolean present = unreadyPods.map(unready -> unready.contains(pod)).orElse(true);
-      return present ? PodState.PRESENT : PodState.GONE;
-    };
+  public record OtherPods(Set<IpAddress> addresses, Set<IpAddress> terminating) {
+    public static final OtherPods NONE = new OtherPods(Set.of(), Set.of());
+
+    public OtherPods {
+      addresses = Set.copyOf(addresses);
+      terminating = Set.copyOf(terminating);
+    }
   }
 
   /**

@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Sends single TCP SYNs through a raw IP socket, so that the kernel routes and tracks them like any
  * packet of this node. No TCP socket belongs to such a SYN. The kernel therefore answers the
- * SYN-ACK with a reset, and the server never accepts a connection. Not thread-safe.
+ * SYN-ACK with a reset, and the server never accepts a connection. Thread-safe.
  */
 public final class RawSyns {
 
@@ -45,7 +45,7 @@ public final class RawSyns {
    * Sends a SYN without blocking. The result is empty if there is no route, or a firewall refuses
    * it.
    */
-  public Optional<TcpConnection> send(IpAddress destination, int port) {
+  public synchronized Optional<TcpConnection> send(IpAddress destination, int port) {
     sourcePort = sourcePort == LAST_PORT ? FIRST_PORT : sourcePort + 1;
     try {
       Optional<TcpConnection> connection =

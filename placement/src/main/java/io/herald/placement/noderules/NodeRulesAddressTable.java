@@ -6,9 +6,11 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.NodeRulesAddress.OtherPods;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -41,7 +44,7 @@ public final class NodeRulesAddressTable {
   /**
    * The size limit for each of the parts in which the table of announced addresses is replicated,
    * so that a part fits into one Akka message. Each source range counts as one, and so does each
-   * pod that is not ready, and each combination of a ready pod and a port.
+   * combination of a ready pod and a port, and each address in {@link OtherPods}.
    */
   public static final int MAX_PER_PART = 3000;
 
@@ -54,7 +57,13 @@ public final class NodeRulesAddressTable {
 
   private final ClusterSnapshot snapshot;
   private final SortedMap<IpAddress, Set<ServiceKey>> users = new TreeMap<>();
-  private final Map<IpAddress, Set<IpAddress>> unreadyPods = new HashMap<>();
+
+  /**
+   * All Services that have each address. The plan omits a Service without a ready pod if it shares
+   * its address with another, but that Service's pods can still have connections.
+   */
+  private final Map<IpAddress, List<Service>> holdingServices = new HashMap<>();
+
   private final Plan plan;
   private final Map<Long, String> nodeNames = new HashMap<>();
   private final AddressHolders holders;
@@ -77,40 +86,47 @@ public final class NodeRulesAddressTable {
                 users
                     .computeIfAbsent(routed.address(), unused -> new TreeSet<>())
                     .add(routed.service()));
-    snapshot.services().values().forEach(this::addUnreadyPods);
-  }
-
-  /**
-   * Records a Service's pods that are present but not ready. It stops once an address has more than
-   * {@link #MAX_PER_SERVICE}, since none is listed then. The caller passes every Service, and not
-   * only those of the plan, because the plan omits a Service without a ready pod if it shares its
-   * address with another.
-   */
-  private void addUnreadyPods(Service service) {
-    for (IpAddress address :
-        service.localTrafficOnly() ? List.<IpAddress>of() : service.ingress()) {
-      for (IpAddress pod : snapshot.endpointsOf(service.key()).unreadyPods()) {
-        Set<IpAddress> pods = unreadyPods.computeIfAbsent(address, unused -> new HashSet<>());
-        if (pod.family() == address.family() && pods.size() <= MAX_PER_SERVICE) {
-          pods.add(pod);
-        }
-      }
+    for (Service service : snapshot.services().values()) {
+      service
+          .ingress()
+          .forEach(
+              address ->
+                  holdingServices
+                      .computeIfAbsent(address, unused -> new ArrayList<>())
+                      .add(service));
     }
   }
 
   /**
-   * Returns the address's pods that are present but not ready, or empty if it has too many pods for
-   * the table to list them all.
+   * Returns the pods of an address that its ports do not list, or empty if there are more than
+   * {@link #MAX_PER_SERVICE}.
    */
-  private Optional<Set<IpAddress>> listedUnreadyPods(IpAddress address) {
-    Set<IpAddress> pods = unreadyPods.getOrDefault(address, Set.of());
-    boolean fits =
-        pods.size() <= MAX_PER_SERVICE
-            && services(address).stream()
-                .allMatch(
-                    service ->
-                        podPorts(service, allSlices(service, address.family())) <= MAX_PER_SERVICE);
-    return fits ? Optional.of(Set.copyOf(pods)) : Optional.empty();
+  private Optional<OtherPods> otherPods(IpAddress address, List<NodeRulesAddress.Port> ports) {
+    Set<IpAddress> inPorts = new HashSet<>();
+    ports.forEach(port -> port.pods().forEach(pod -> inPorts.add(pod.address())));
+    List<Endpoints> endpoints =
+        holdingServices.getOrDefault(address, List.of()).stream()
+            .map(service -> snapshot.endpointsOf(service.key()))
+            .toList();
+    Set<IpAddress> others = new HashSet<>();
+    for (Endpoints ofService : endpoints) {
+      Stream.concat(
+              ofService.unreadyPods().stream(),
+              ofService.readyPods().stream().flatMap(ReadyPods::pods).map(ReadyPods.Pod::address))
+          .filter(pod -> pod.family() == address.family() && !inPorts.contains(pod))
+          .limit(MAX_PER_SERVICE + 1)
+          .forEach(others::add);
+      if (others.size() > MAX_PER_SERVICE) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(
+        new OtherPods(
+            others,
+            endpoints.stream()
+                .flatMap(ofService -> ofService.terminatingPods().stream())
+                .filter(others::contains)
+                .collect(Collectors.toSet())));
   }
 
   /**
@@ -126,7 +142,8 @@ public final class NodeRulesAddressTable {
   /**
    * Returns the table entry of each announced address. The table is replicated in parts, and if a
    * part would exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges.
-   * For those addresses, the nodes neither avoid pods on dead nodes nor answer ping.
+   * For those addresses, the nodes neither avoid pods on dead nodes nor answer ping. The other pods
+   * get only the space that is left, so that they never displace those features.
    */
   private List<NodeRulesAddress> entries() {
     Map<IpAddress, Integer> sizes = new HashMap<>();
@@ -137,28 +154,46 @@ public final class NodeRulesAddressTable {
                 sizes.put(
                     address,
                     services(address).stream()
-                            .mapToInt(service -> size(service, address.family()))
-                            .sum()
-                        + listedUnreadyPods(address).map(Set::size).orElse(0)));
+                        .mapToInt(service -> size(service, address.family()))
+                        .sum()));
+    List<IpAddress> smallestFirst =
+        users.keySet().stream().sorted(Comparator.comparing(sizes::get)).toList();
     int[] used = new int[Table.PARTS];
+    Set<IpAddress> fitting = new HashSet<>();
+    for (IpAddress address : smallestFirst) {
+      if (reserve(used, address, sizes.get(address))) {
+        fitting.add(address);
+      }
+    }
     SortedMap<IpAddress, NodeRulesAddress> entries = new TreeMap<>();
-    for (IpAddress address :
-        users.keySet().stream().sorted(Comparator.comparing(sizes::get)).toList()) {
-      int part = Table.partOf(address);
-      used[part] += sizes.get(address);
-      boolean fits = used[part] <= MAX_PER_PART;
+    for (IpAddress address : smallestFirst) {
+      boolean fits = fitting.contains(address);
       List<Service> services = fits ? services(address) : List.of();
+      List<NodeRulesAddress.Port> ports = ports(services, address.family());
+      Optional<OtherPods> others = fits ? otherPods(address, ports) : Optional.empty();
       entries.put(
           address,
           new NodeRulesAddress(
               address,
               virtual.contains(address),
               pingSources(address, services),
-              ports(services, address.family()),
+              ports,
               snapshot.configuration().flatMap(configuration -> configuration.gatewayOf(address)),
-              fits ? listedUnreadyPods(address) : Optional.empty()));
+              others.filter(
+                  pods ->
+                      reserve(used, address, pods.addresses().size() + pods.terminating().size())),
+              holdingServices.getOrDefault(address, List.of()).stream()
+                  .allMatch(service -> service.exposure().probed())));
     }
     return List.copyOf(entries.values());
+  }
+
+  /** Reserves space in the part of an address, and returns false if there is not enough. */
+  private static boolean reserve(int[] used, IpAddress address, int size) {
+    int part = Table.partOf(address);
+    boolean fits = used[part] + size <= MAX_PER_PART;
+    used[part] += fits ? size : 0;
+    return fits;
   }
 
   private List<Service> services(IpAddress address) {
@@ -182,14 +217,11 @@ public final class NodeRulesAddressTable {
    * with {@code externalTrafficPolicy: Local}, where a node uses only its own pods.
    */
   private List<ReadyPods> slices(Service service, IpFamily family) {
-    List<ReadyPods> slices = allSlices(service, family);
+    List<ReadyPods> slices =
+        snapshot.endpointsOf(service.key()).readyPods().stream()
+            .filter(slice -> slice.family() == family && !service.localTrafficOnly())
+            .toList();
     return podPorts(service, slices) > MAX_PER_SERVICE ? List.of() : slices;
-  }
-
-  private List<ReadyPods> allSlices(Service service, IpFamily family) {
-    return snapshot.endpointsOf(service.key()).readyPods().stream()
-        .filter(slice -> slice.family() == family && !service.localTrafficOnly())
-        .toList();
   }
 
   /**

@@ -21,7 +21,6 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
-import io.herald.model.snapshot.PodState;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
@@ -55,15 +54,19 @@ class NodeRulesAddressTableTest {
   private final Map<ServiceKey, Endpoints> endpoints = new HashMap<>();
   private final List<Assignment> planned = new ArrayList<>();
   private final Random random = new Random(1);
+  private boolean local;
+  private boolean probed = true;
   private Optional<NodeRulesStatus> status = Optional.of(NodeRulesStatus.STARTING);
 
   private ServiceKey add(int pods, String virtualMac) {
     IpAddress address = new IpAddress(IpFamily.IPV6, 0xfd00L << 48, services.size() + 1L);
+    var builder = ServiceBuilder.service("s" + (1000 + services.size()));
     Service service =
-        ServiceBuilder.service("s" + (1000 + services.size()))
+        (local ? builder.local() : builder)
             .annotation(ServiceAnnotation.VIRTUAL_MAC.key(), virtualMac)
             .ingress(address.toString())
-            .exposure(new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of()))
+            .exposure(
+                new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of(), 0, probed))
             .build();
     var ready =
         Stream.generate(
@@ -118,16 +121,19 @@ class NodeRulesAddressTableTest {
         List.of());
   }
 
-  /** A speaker resets the connections of a pod that the table shows as gone. */
+  /** A speaker takes a pod that is missing from a complete list for one that has left. */
   @ParameterizedTest
   @CsvSource({
-    "1, 1, PRESENT, GONE",
-    "0, 1, PRESENT, GONE",
-    "1001, 1, PRESENT, PRESENT",
-    "1, 1001, PRESENT, PRESENT"
+    "Cluster, 1,    1,    2",
+    "Cluster, 0,    1,    1",
+    "Local,   3,    1,    4",
+    "Cluster, 1001, 1,",
+    "Local,   1001, 0,",
+    "Cluster, 1,    1001,"
   })
-  void pod_isGone_onlyIfAllPodsAreListed(int ready, int unready, PodState listed, PodState other)
-      throws IOException {
+  void entry_listsAllPods_orSaysThatItDoesNot(
+      String policy, int ready, int unready, @Nullable Integer listed) throws IOException {
+    local = policy.equals("Local");
     ServiceKey service = add(Math.max(1, ready), "false");
     List<IpAddress> pods =
         LongStream.range(0, unready).mapToObj(i -> new IpAddress(IpFamily.IPV6, 7, i)).toList();
@@ -142,16 +148,29 @@ class NodeRulesAddressTableTest {
                 ready > 0 ? all.readyPods() : List.of(),
                 pods,
                 Optional.empty(),
-                List.of(),
+                pods,
                 false));
 
     var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
     var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
 
     assertThat(read).isEqualTo(part);
-    assertThat(read.entries().get(0).podStates().apply(pods.get(0))).isEqualTo(listed);
-    assertThat(read.entries().get(0).podStates().apply(IpAddress.parse("fd99::1")))
-        .isEqualTo(other);
+    var entry = read.entries().get(0);
+    assertThat(entry.allPods().map(Set::size)).isEqualTo(Optional.ofNullable(listed));
+    assertThat(pods).allMatch(pod -> entry.isTerminating(pod) == (listed != null));
+    assertThat(entry.ports().isEmpty()).isEqualTo(local || ready == 0 || ready > 1000);
+  }
+
+  @Test
+  void exemptionFromProbes_reachesTheSpeakers() throws IOException {
+    add(1, "false");
+    probed = false;
+    add(1, "false");
+
+    var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
+    var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
+
+    assertThat(read.entries()).extracting(NodeRulesAddress::probed).containsExactly(true, false);
   }
 
   @Test

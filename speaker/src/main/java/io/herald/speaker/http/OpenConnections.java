@@ -68,7 +68,7 @@ final class OpenConnections {
     try {
       Conntrack.forEach(
           flow -> {
-            if (flow.open()) {
+            if (flow.isOpen()) {
               connections.add(flow.client(), flow.destination());
             }
           });

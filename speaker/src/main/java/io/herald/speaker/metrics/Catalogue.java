@@ -125,6 +125,10 @@ public final class Catalogue {
           "herald_spread_problem", "1 while this node cannot load some or all of the node rules");
   public static final Metric SKIPPED_PODS =
       SPREAD.gauge("herald_skipped_pods", "Pods on dead nodes to which this node sends no clients");
+  public static final Metric CONNTRACK_SWEEPS =
+      SPREAD.counter(
+          "herald_node_rules_conntrack_sweeps_total",
+          "Passes over the whole conntrack table to find the entries of failed or ended pods");
   public static final Metric SILENT_POD =
       SPREAD.gauge(
           "herald_silent_pod",

@@ -29,7 +29,7 @@ public final class SpreadMetrics {
   }
 
   /**
-   * Registers the gauges for the nftables rules that apply to individual addresses: the pods on
+   * Registers the metrics for the nftables rules that apply to individual addresses: the pods on
    * dead nodes that get no new connections, the addresses with a virtual MAC address, and those
    * that answer ping.
    */
@@ -38,6 +38,7 @@ public final class SpreadMetrics {
     registrar.value(
         Catalogue.SKIPPED_PODS,
         () -> status.get().skippedPods().values().stream().flatMap(Set::stream).distinct().count());
+    registrar.value(Catalogue.CONNTRACK_SWEEPS, () -> status.get().conntrackSweeps());
     registrar.value(Catalogue.VIRTUAL_MACS, () -> status.get().virtualMacs().inUse().size());
     registrar.value(Catalogue.PING_ADDRESSES, () -> status.get().pingableAddresses());
   }

@@ -1,6 +1,6 @@
 /**
- * Decides which pods new connections avoid, and which connections are held or reset. The classes do
- * no I/O.
+ * Keeps the history of the pods, and decides whether each is used, skipped, held or reset. The
+ * classes do no I/O.
  */
 @NullMarked
 package io.herald.datapath.pods.ledger;

@@ -5,7 +5,7 @@ import static io.herald.datapath.kernel.script.Template.elements;
 import static io.herald.datapath.kernel.script.Template.key;
 
 import io.herald.datapath.kernel.script.Template;
-import io.herald.datapath.pods.ledger.Detours.Detour;
+import io.herald.datapath.pods.ledger.Detour;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.snapshot.ServicePort;

@@ -5,14 +5,14 @@ import static io.herald.datapath.kernel.script.Template.elements;
 import static io.herald.datapath.kernel.script.Template.key;
 
 import io.herald.datapath.kernel.script.Template;
-import io.herald.datapath.pods.ledger.HeldPorts;
+import io.herald.datapath.pods.ledger.PodDecisions.HeldPort;
 import io.herald.model.net.IpFamily;
 import java.util.Collection;
 import java.util.List;
 
 /**
  * Generates the nftables rules that drop the packets of unknown TCP connections to the {@link
- * HeldPorts}. The rules run after those of {@code SearchRules}, so they see only the packets whose
+ * HeldPort}s. The rules run after those of {@code SearchRules}, so they see only the packets whose
  * connection no other node knows, and before kube-proxy translates them.
  */
 public final class HoldRules {
@@ -26,7 +26,7 @@ public final class HoldRules {
   private HoldRules() {}
 
   /** Returns the sets and chains of the nftables table, or an empty string if no port is held. */
-  public static String script(Collection<HeldPorts.Port> ports) {
+  public static String script(Collection<HeldPort> ports) {
     StringBuilder script = new StringBuilder();
     for (IpFamily family : IpFamily.values()) {
       List<String> keys =

@@ -1,5 +1,6 @@
 package io.herald.datapath.pods.silence;
 
+import io.herald.datapath.pods.ledger.ProbeReply;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -33,7 +34,7 @@ final class PodHistory {
 
   private int count;
   private int missedProbesInARow;
-  private SilentPods.Reply lastAnswer = SilentPods.Reply.NONE;
+  private ProbeReply lastAnswer = ProbeReply.NONE;
   private boolean suspected;
   private boolean silent;
   private OptionalLong clientMissedAt = OptionalLong.empty();
@@ -66,8 +67,8 @@ final class PodHistory {
    *
    * @param requiredMisses the number of probes in a row that a pod must miss to be silent
    */
-  void recordProbe(SilentPods.Reply reply, int requiredMisses) {
-    boolean answered = reply != SilentPods.Reply.NONE;
+  void recordProbe(ProbeReply reply, int requiredMisses) {
+    boolean answered = reply != ProbeReply.NONE;
     add(answered);
     if (answered) {
       lastAnswer = reply;
@@ -115,14 +116,11 @@ final class PodHistory {
    * SYN in eight.
    */
   boolean isSteady() {
-    return lastAnswer == SilentPods.Reply.ACCEPTED
-        && !silent
-        && count >= 2
-        && 8 * missCount() <= count;
+    return lastAnswer == ProbeReply.ACCEPTED && !silent && count >= 2 && 8 * missCount() <= count;
   }
 
   boolean refusesProbes() {
-    return lastAnswer == SilentPods.Reply.REFUSED;
+    return lastAnswer == ProbeReply.REFUSED;
   }
 
   /** Returns whether the pod has missed a recent SYN, or refuses connections. */

@@ -1,6 +1,7 @@
 package io.herald.datapath.pods.silence;
 
 import io.herald.datapath.pods.ledger.Destination;
+import io.herald.datapath.pods.ledger.ProbeReply;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
@@ -89,13 +90,6 @@ public final class SilentPods {
    */
   private static final int REQUIRED_MISSES_WITH_AFFINITY = 10;
 
-  /** The reaction of a pod to a probe. */
-  public enum Reply {
-    ACCEPTED,
-    REFUSED,
-    NONE
-  }
-
   /**
    * A SYN that this node has to send to the port {@code podPort} of a pod, to test whether the pod
    * answers.
@@ -168,12 +162,15 @@ public final class SilentPods {
     this.node = node;
   }
 
-  /** Replaces the Service ports and their pods. Only TCP ports with several pods are examined. */
+  /**
+   * Replaces the Service ports and their pods. Only TCP ports with several pods are examined, and
+   * only if those may be probed.
+   */
   public void updateTable(List<NodeRulesAddress> table) {
     ports = new HashMap<>();
     for (NodeRulesAddress entry : table) {
       for (NodeRulesAddress.Port port : entry.ports()) {
-        if (Ports.TCP.equals(port.port().protocol()) && port.pods().size() > 1) {
+        if (entry.probed() && Ports.TCP.equals(port.port().protocol()) && port.pods().size() > 1) {
           ports.put(new Key(entry.address(), port.port().port()), port);
         }
       }
@@ -204,7 +201,7 @@ public final class SilentPods {
     history(destination).ifPresent(history -> history.recordClient(answered, now));
   }
 
-  public void recordProbe(Destination destination, Reply reply) {
+  public void recordProbe(Destination destination, ProbeReply reply) {
     history(destination)
         .ifPresent(
             history ->

@@ -3,7 +3,7 @@ package io.herald.datapath.pods.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.datapath.ThreeNodes;
-import io.herald.datapath.pods.ledger.Detours;
+import io.herald.datapath.pods.ledger.Detour;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DetourRulesTest {
   private static List<String> script(boolean selective, boolean affinity) {
     var detour =
-        new Detours.Detour(
+        new Detour(
             IpAddress.parse("10.9.0.1"),
             ThreeNodes.WEB,
             selective,

@@ -3,8 +3,8 @@ package io.herald.datapath.pods.silence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.datapath.pods.ledger.Destination;
+import io.herald.datapath.pods.ledger.ProbeReply;
 import io.herald.datapath.pods.silence.SilentPods.Probe;
-import io.herald.datapath.pods.silence.SilentPods.Reply;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
@@ -36,8 +36,8 @@ class SilentPodsTest {
   private final List<Destination> all = new ArrayList<>();
   private final Set<Destination> everSkipped = new HashSet<>();
   private Predicate<Destination> answersClients = pod -> true;
-  private Function<Destination, Reply> answersProbes =
-      pod -> answersClients.test(pod) ? Reply.ACCEPTED : Reply.NONE;
+  private Function<Destination, ProbeReply> answersProbes =
+      pod -> answersClients.test(pod) ? ProbeReply.ACCEPTED : ProbeReply.NONE;
   private Set<Destination> skipped = Set.of();
   private int probes;
   private int mostProbes;
@@ -234,17 +234,19 @@ class SilentPodsTest {
     answersClients = pod -> !pod.equals(pod(3));
     answersProbes =
         pod ->
-            pod.equals(pod(3)) ? Reply.NONE : pod.equals(pod(2)) ? Reply.ACCEPTED : Reply.REFUSED;
+            pod.equals(pod(3))
+                ? ProbeReply.NONE
+                : pod.equals(pod(2)) ? ProbeReply.ACCEPTED : ProbeReply.REFUSED;
 
     assertThat(run(3)).containsExactly(pod(3));
   }
 
   @ParameterizedTest
   @CsvSource({"NONE", "REFUSED"})
-  void noPodAcceptsProbes_nothingIsSkipped(Reply reply) {
+  void noPodAcceptsProbes_nothingIsSkipped(ProbeReply reply) {
     serve(1, 3, false);
     answersClients = pod -> !pod.equals(pod(2));
-    answersProbes = pod -> pod.equals(pod(2)) ? Reply.NONE : reply;
+    answersProbes = pod -> pod.equals(pod(2)) ? ProbeReply.NONE : reply;
 
     run(30);
     assertThat(everSkipped).isEmpty();
@@ -254,7 +256,7 @@ class SilentPodsTest {
   void podMissesClientsButAnswersProbes_isNotSkipped() {
     serve(1, 3, false);
     answersClients = pod -> !pod.equals(pod(2));
-    answersProbes = pod -> Reply.ACCEPTED;
+    answersProbes = pod -> ProbeReply.ACCEPTED;
 
     run(30);
     assertThat(everSkipped).isEmpty();
@@ -264,7 +266,7 @@ class SilentPodsTest {
   void podMissesOnlyProbes_getsClientsAgainWhenTheirEvidenceExpires() {
     serve(1, 3, false);
     answersClients = pod -> !pod.equals(pod(2));
-    answersProbes = pod -> pod.equals(pod(2)) ? Reply.NONE : Reply.ACCEPTED;
+    answersProbes = pod -> pod.equals(pod(2)) ? ProbeReply.NONE : ProbeReply.ACCEPTED;
     assertThat(run(1)).containsExactly(pod(2));
 
     answersClients = pod -> true;
@@ -329,7 +331,7 @@ class SilentPodsTest {
       boolean answers, String start, String cause) {
     serve(1, 3, false);
     answersClients = pod -> answers && pod.equals(pod(0));
-    answersProbes = pod -> pod.equals(pod(0)) ? Reply.ACCEPTED : Reply.NONE;
+    answersProbes = pod -> pod.equals(pod(0)) ? ProbeReply.ACCEPTED : ProbeReply.NONE;
     if (!answers) {
       // The clients that a policy rejects on this node are never sampled.
       all.remove(pod(0));
@@ -381,11 +383,11 @@ class SilentPodsTest {
   void silentPod_needsThreeAnswersInARowToReturn() {
     var history = new PodHistory();
     history.recordClient(false, now);
-    history.recordProbe(Reply.NONE, 1);
+    history.recordProbe(ProbeReply.NONE, 1);
 
     for (int i = 0; i < 3; i++) {
       assertThat(history.isSilent()).isTrue();
-      history.recordProbe(Reply.ACCEPTED, 1);
+      history.recordProbe(ProbeReply.ACCEPTED, 1);
     }
     assertThat(history.isSilent()).isFalse();
   }

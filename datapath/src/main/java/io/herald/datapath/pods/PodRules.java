@@ -1,0 +1,275 @@
+package io.herald.datapath.pods;
+
+import io.herald.datapath.kernel.Conntrack;
+import io.herald.datapath.kernel.LeasedTable;
+import io.herald.datapath.kernel.Nft;
+import io.herald.datapath.pods.ledger.Detour;
+import io.herald.datapath.pods.ledger.PodDecisions;
+import io.herald.datapath.pods.ledger.PodDecisions.Check;
+import io.herald.datapath.pods.ledger.PodLedger;
+import io.herald.datapath.pods.ledger.ProbeReply;
+import io.herald.datapath.pods.ledger.ServicePod;
+import io.herald.datapath.pods.ledger.Sweep;
+import io.herald.datapath.pods.ledger.SweepSchedule;
+import io.herald.datapath.pods.script.DetourRules;
+import io.herald.datapath.pods.script.HoldRules;
+import io.herald.model.net.Flow;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.threads.Threads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the decisions of the {@link PodLedger} to this node's kernel. It loads the nftables rules
+ * that skip pods and hold packets, sends the ledger's probes, and starts its sweeps of conntrack. A
+ * sweep runs on another thread, so that a dead pod is skipped at once even during a long one.
+ *
+ * <p>Not thread-safe. In each round, the caller calls {@link #decide}, {@link #loadDetours}, {@link
+ * #loadHolds} and {@link #cleanConntrack}, in that order.
+ */
+public final class PodRules {
+  private static final Logger log = LoggerFactory.getLogger(PodRules.class);
+
+  /**
+   * How long the rules keep working after the speaker has stopped. The time is short, because they
+   * contain pod addresses, which nothing updates without a speaker.
+   */
+  private static final Duration LEASE = Duration.ofSeconds(20);
+
+  /** Reads the whole conntrack table, deletes the matching entries, and returns their number. */
+  @FunctionalInterface
+  public interface ConntrackPass {
+    int delete(Predicate<Flow> unwanted) throws IOException;
+  }
+
+  private final String node;
+  private final boolean skips;
+  private final Duration silentNodeTimeout;
+  private final SilentPodDetector silentPods;
+  private final ConntrackPass conntrack;
+  private final LeasedTable detourTable;
+  private final LeasedTable holdTable;
+  private final SynProbes<ServicePod> probes;
+  private final Executor sweeper = Threads.pool("herald-sweep", 1, 100);
+  private SweepSchedule schedule = new SweepSchedule();
+  private PodLedger ledger;
+  private PodDecisions decisions;
+  private Optional<CompletableFuture<Sweep>> running = Optional.empty();
+  private Optional<IOException> sweepFailure = Optional.empty();
+  private Set<String> deadNodes = Set.of();
+  private boolean detoursLoaded;
+  private long sweeps;
+  private Runnable onChange = () -> {};
+
+  /**
+   * Creates an instance, which has loaded no rules yet.
+   *
+   * @param skips whether the pods of dead nodes are skipped and reset
+   * @param silentNodeTimeout the setting of that name. Zero turns off passing packets between
+   *     nodes, so packets are not held either, because their connections could not continue
+   */
+  public PodRules(
+      String node,
+      boolean skips,
+      Duration silentNodeTimeout,
+      Nft nft,
+      SilentPodDetector silentPods,
+      SynSender sender,
+      ConntrackPass conntrack) {
+    this.node = node;
+    this.skips = skips;
+    this.silentNodeTimeout = silentNodeTimeout;
+    this.silentPods = silentPods;
+    this.conntrack = conntrack;
+    detourTable = new LeasedTable(nft, DetourRules.TABLE, LEASE);
+    holdTable = new LeasedTable(nft, HoldRules.TABLE, LEASE);
+    ledger = new PodLedger(node, skips, silentNodeTimeout, schedule);
+    decisions = ledger.decide(Set.of(), 0);
+    probes = new SynProbes<>(sender, this::recordProbe);
+  }
+
+  /**
+   * Sets the listener that is called, on any thread, when another round is needed. The listener
+   * must not block.
+   */
+  public void listen(Runnable listener) {
+    onChange = listener;
+    silentPods.listen(listener);
+  }
+
+  /**
+   * Updates the ledger, and decides the treatment of each pod.
+   *
+   * @param table the announced addresses, or empty if the table cannot be trusted. The ledger then
+   *     starts anew, because its pods would otherwise seem to have left their Services
+   * @param declaredDeadAt for each dead node, the time since which it has been declared dead
+   */
+  public void decide(
+      Optional<List<NodeRulesAddress>> table,
+      List<Link> links,
+      Map<String, Long> declaredDeadAt,
+      NodeView nodes) {
+    long now = System.nanoTime();
+    deadNodes = skips ? declaredDeadAt.keySet() : Set.of();
+    silentPods.update(table.orElse(List.of()), links, deadNodes);
+    if (table.isPresent() && (skips || !silentNodeTimeout.isZero())) {
+      running.filter(CompletableFuture::isDone).ifPresent(sweep -> recordSweep(sweep, now));
+      silentPods.takeVisitedAddresses().forEach(address -> schedule.recordClient(address, now));
+      ledger.update(table.get(), declaredDeadAt, nodes, now);
+    } else {
+      running = Optional.empty();
+      sweepFailure = Optional.empty();
+      schedule = new SweepSchedule();
+      ledger = new PodLedger(node, skips, silentNodeTimeout, schedule);
+    }
+    decisions = ledger.decide(silentPods.skipped(), now);
+  }
+
+  private void recordSweep(CompletableFuture<Sweep> finished, long now) {
+    running = Optional.empty();
+    try {
+      Sweep sweep = finished.join();
+      ledger.recordSweep(sweep, now);
+      schedule.recordSuccess(sweep, now);
+      sweepFailure = Optional.empty();
+    } catch (CompletionException e) {
+      schedule.recordFailure(now);
+      sweepFailure = Optional.of(new IOException(e.getCause().getMessage(), e.getCause()));
+    }
+  }
+
+  private void recordProbe(ServicePod pod, ProbeReply reply) {
+    ledger.recordProbe(pod, reply, System.nanoTime());
+  }
+
+  public void loadDetours() throws IOException, InterruptedException {
+    detoursLoaded = false;
+    boolean replaced = detourTable.sync(DetourRules.script(decisions.detours()), System.nanoTime());
+    detoursLoaded = true;
+    if (replaced && !skippedPods().isEmpty()) {
+      schedule.repeatDeletions();
+      log.atInfo()
+          .addKeyValue("nodes", deadNodes)
+          .addKeyValue("ports", decisions.detours().size())
+          .log("skipping the pods of dead nodes");
+    }
+  }
+
+  public void loadHolds() throws IOException, InterruptedException {
+    holdTable.sync(
+        HoldRules.script(silentNodeTimeout.isZero() ? Set.of() : decisions.held()),
+        System.nanoTime());
+  }
+
+  /**
+   * Starts a sweep if one is due, and checks the pods that may have ended.
+   *
+   * @throws IOException if conntrack cannot be read, or if the last sweep has failed
+   */
+  public void cleanConntrack() throws IOException {
+    long now = System.nanoTime();
+    if (sweepDueIn(now) <= 0) {
+      startSweep(now);
+    }
+    probes.collect();
+    List<Check> checks = new ArrayList<>(ledger.startChecks(now));
+    checks.addAll(silentNodeTimeout.isZero() ? List.of() : decisions.probes().values());
+    for (Check check : checks) {
+      check.probePort().ifPresent(port -> probes.send(check.pod(), check.pod().pod(), port));
+    }
+    Conntrack.find(checks.stream().flatMap(check -> check.connections().stream()).toList())
+        .values()
+        .forEach(ledger::recordConnection);
+    // Start the next round at once if the results show that a pod has ended.
+    if (!checks.isEmpty()
+        && !decisions
+            .deletions()
+            .containsAll(ledger.decide(silentPods.skipped(), now).deletions())) {
+      onChange.run();
+    }
+    if (sweepFailure.isPresent()) {
+      throw sweepFailure.get();
+    }
+  }
+
+  /**
+   * Returns the nanoseconds until a sweep may start. None starts before the detours are loaded,
+   * because kube-proxy could otherwise choose a dead pod again.
+   */
+  private long sweepDueIn(long now) {
+    return running.isEmpty() && detoursLoaded
+        ? schedule.dueIn(decisions.deletions(), now)
+        : Long.MAX_VALUE;
+  }
+
+  private void startSweep(long now) {
+    Sweep sweep = ledger.newSweep(decisions);
+    schedule.recordStart(now);
+    sweeps++;
+    var result = new CompletableFuture<Sweep>();
+    running = Optional.of(result);
+    sweeper.execute(
+        () -> {
+          try {
+            int count = conntrack.delete(sweep::visit);
+            if (count > 0) {
+              log.atInfo()
+                  .addKeyValue("entries", count)
+                  .log("deleted the conntrack entries of pods that are skipped or have ended");
+            }
+            result.complete(sweep);
+          } catch (Throwable e) {
+            result.completeExceptionally(e);
+          }
+          onChange.run();
+        });
+  }
+
+  /** Returns the nanoseconds until the next round is needed, or {@code Long.MAX_VALUE}. */
+  public long nextRoundIn(long now) {
+    return Math.min(ledger.nextUpdateIn(now), sweepDueIn(now));
+  }
+
+  /** Returns, for each Service address, the pods on dead nodes that get no new connections. */
+  public Map<IpAddress, Set<IpAddress>> skippedPods() {
+    Map<IpAddress, Set<IpAddress>> skipped = new HashMap<>();
+    for (Detour detour : detoursLoaded ? decisions.detours() : List.<Detour>of()) {
+      detour.skipped().stream()
+          .filter(pod -> deadNodes.contains(pod.node()))
+          .forEach(
+              pod ->
+                  skipped
+                      .computeIfAbsent(detour.address(), unused -> new HashSet<>())
+                      .add(pod.address()));
+    }
+    return skipped;
+  }
+
+  /** Returns how often this speaker has read the whole conntrack table for the ledger. */
+  public long sweeps() {
+    return sweeps;
+  }
+
+  /** Deletes the nftables tables, and stops the detector of silent pods. */
+  public void remove() throws IOException, InterruptedException {
+    detourTable.sync("", 0);
+    holdTable.sync("", 0);
+    silentPods.stopAndDelete();
+  }
+}

@@ -1,0 +1,155 @@
+package io.herald.datapath.pods.ledger;
+
+import io.herald.datapath.pods.ledger.Treatment.NodeCondition;
+import io.herald.model.nodes.NodeView;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * The nodes that are silent or have just returned, as this node sees them. Not thread-safe; times
+ * are those of {@link System#nanoTime}.
+ */
+final class NodeOutages {
+
+  /**
+   * The minimum time for which a node must be dead before the connections to its pods are reset. A
+   * paused virtual machine or a replugged cable is back within this time with its connections
+   * intact.
+   */
+  static final Duration MIN_WAIT = Duration.ofSeconds(20);
+
+  /**
+   * How long an outage lasts after its node has returned. The other nodes need this time to pass
+   * packets to that node again.
+   */
+  static final Duration RETURN_DELAY = Duration.ofSeconds(10);
+
+  /**
+   * How long a node must stay silent after one of its pods has accepted a probe, before its pods
+   * count as reachable. A returning node's pod can answer just before its speaker does, and that
+   * must not shorten the {@link #RETURN_DELAY}.
+   */
+  static final Duration CONFIRMATION_DELAY = Duration.ofSeconds(2);
+
+  private static final class Outage {
+    long beganAt;
+    long lastSilentAt;
+    OptionalLong podAnsweredAt = OptionalLong.empty();
+
+    /** True if the pod network still works, for example through another interface. */
+    boolean podsReachable;
+  }
+
+  private final Duration wait;
+  private final Map<String, Outage> outages = new HashMap<>();
+  private Map<String, Long> deadSince = Map.of();
+  private Set<String> silent = Set.of();
+  private OptionalLong cutOffAt = OptionalLong.empty();
+  private long now;
+
+  NodeOutages(Duration silentNodeTimeout) {
+    wait = Collections.max(List.of(MIN_WAIT, silentNodeTimeout));
+  }
+
+  /**
+   * Records the present state of the nodes, and returns those whose outage has just begun.
+   *
+   * @param declaredDeadAt for each dead node, the time since which it has been declared dead
+   *     without interruption
+   */
+  Set<String> update(Map<String, Long> declaredDeadAt, NodeView nodes, long time) {
+    now = time;
+    deadSince = declaredDeadAt;
+    Set<String> silentBefore = silent;
+    silent = new HashSet<>(nodes.down());
+    silent.addAll(declaredDeadAt.keySet());
+    if (!Collections.disjoint(nodes.awaited(), declaredDeadAt.keySet())
+        || nodes.isolatedSince().isPresent()) {
+      cutOffAt = OptionalLong.of(now);
+    }
+    Set<String> begun = new HashSet<>(silent);
+    begun.removeAll(silentBefore);
+    for (String node : begun) {
+      outages.put(node, new Outage());
+      outages.get(node).beganAt = now;
+    }
+    for (String node : silent) {
+      Outage outage = outages.get(node);
+      outage.lastSilentAt = now;
+      outage.podsReachable = now - outage.podAnsweredAt.orElse(now) >= CONFIRMATION_DELAY.toNanos();
+    }
+    outages.values().removeIf(outage -> now - outage.lastSilentAt >= RETURN_DELAY.toNanos());
+    return begun;
+  }
+
+  /** Records that a pod on this node has accepted a probe. */
+  void recordAnswer(String node, long time) {
+    if (needsProbe(node)) {
+      outages.get(node).podAnsweredAt = OptionalLong.of(time);
+    }
+  }
+
+  /** Returns whether the node is silent, and none of its pods has accepted a probe since. */
+  boolean needsProbe(String node) {
+    return silent.contains(node) && outages.get(node).podAnsweredAt.isEmpty();
+  }
+
+  boolean isEmpty() {
+    return outages.isEmpty();
+  }
+
+  boolean isSilent(String node) {
+    return silent.contains(node);
+  }
+
+  /** Returns whether the node has an outage, during which its pods have not been reached. */
+  boolean hidesPods(String node) {
+    return outages.containsKey(node) && !outages.get(node).podsReachable;
+  }
+
+  /**
+   * Returns whether a node has not been silent for long enough to give up on its pods. If the name
+   * is empty, because the pod's node is unknown, any node counts.
+   *
+   * @param evenIfReturned whether a node still counts during the {@link #RETURN_DELAY}
+   */
+  boolean isBrieflySilent(String node, boolean evenIfReturned) {
+    return outages.entrySet().stream()
+        .filter(outage -> node.isEmpty() || outage.getKey().equals(node))
+        .anyMatch(
+            outage ->
+                silent.contains(outage.getKey())
+                    ? remainingWait(outage.getValue().beganAt) > 0
+                    : evenIfReturned);
+  }
+
+  NodeCondition condition(String node) {
+    if (deadSince.containsKey(node)) {
+      return remainingWait(deadSince.get(node)) > 0 ? NodeCondition.DEAD : NodeCondition.LONG_DEAD;
+    }
+    return hidesPods(node) ? NodeCondition.SILENT : NodeCondition.UP;
+  }
+
+  /** Returns the nanoseconds until a dead node becomes long dead, or {@code Long.MAX_VALUE}. */
+  long nextChangeIn() {
+    return deadSince.values().stream()
+        .mapToLong(this::remainingWait)
+        .filter(remaining -> remaining > 0)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * Returns how much longer a node must stay silent before its pods are given up. The wait begins
+   * again while this node may itself be cut off, because it would not notice that a node returns.
+   */
+  private long remainingWait(long since) {
+    return wait.toNanos() - Math.min(now - since, now - cutOffAt.orElse(since));
+  }
+}

@@ -1,0 +1,508 @@
+package io.herald.datapath.pods.ledger;
+
+import io.herald.datapath.pods.ledger.PodDecisions.Check;
+import io.herald.datapath.pods.ledger.PodDecisions.Deletion;
+import io.herald.datapath.pods.ledger.PodDecisions.HeldPort;
+import io.herald.datapath.pods.ledger.PodRecord.Listing;
+import io.herald.datapath.pods.ledger.Treatment.Alternative;
+import io.herald.datapath.pods.ledger.Treatment.NodeCondition;
+import io.herald.datapath.pods.ledger.Treatment.PodCondition;
+import io.herald.model.net.Flow;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.NodeRulesAddress.Pod;
+import io.herald.model.noderules.NodeRulesAddress.Port;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.spread.Ports;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's one history of the pods behind the announced addresses, from which it decides the
+ * {@link Treatment} of each. A pod gets a {@link PodRecord} when it stops being ready, when it
+ * leaves its Service, or when its node falls silent. Other pods need none.
+ *
+ * <p>A {@link Sweep} finds the connections that this node has to pods that have left, including
+ * those that left before the speaker started. Such a pod is then checked until it has ended or has
+ * no connections. Not thread-safe; times are those of {@link System#nanoTime}.
+ */
+public final class PodLedger {
+
+  /**
+   * How long a dead pod is still skipped after it has stopped being ready. kube-proxy can see that
+   * change this much later than Herald, if the API server that it was watching died with the node.
+   */
+  static final Duration PROXY_DELAY = Duration.ofMinutes(1);
+
+  /**
+   * How long a record is kept after it has last been needed. Within this time, the kubelet of a
+   * rebooted node reports which pods are gone, and a sweep finds the connections to such pods.
+   */
+  static final Duration RECORD_LIFETIME = Duration.ofMinutes(2);
+
+  /**
+   * The number of records of unlisted pods without connections above which all of those are
+   * dropped. They take about 6 MB, and a sweep still finds the connections to their pods.
+   */
+  static final int MAX_UNLISTED = 20_000;
+
+  /** The shortest time between two checks of a pod. It is longer than a probe's timeout. */
+  static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+  /**
+   * How long a pod that has left is checked at every {@link #CHECK_INTERVAL}. Afterwards, it is
+   * checked only when the caller's loop runs anyway, until it misses a probe.
+   */
+  private static final Duration CLOSE_WATCH = Duration.ofSeconds(10);
+
+  /** The most pods that are checked at a time. */
+  static final int MAX_CHECKS = 16;
+
+  private final String self;
+  private final boolean skips;
+  private final NodeOutages outages;
+  private final SweepSchedule schedule;
+  private final Map<IpAddress, Map<IpAddress, PodRecord>> records = new HashMap<>();
+  private List<NodeRulesAddress> table = List.of();
+  private Map<IpAddress, NodeRulesAddress> entries = Map.of();
+
+  /**
+   * Creates an empty ledger.
+   *
+   * @param self the name of this node
+   * @param skips whether the pods of dead nodes are skipped and reset
+   * @param silentNodeTimeout how long a node must be dead before the connections to its pods are
+   *     reset. The wait is never shorter than {@link NodeOutages#MIN_WAIT}
+   * @param schedule is told of the changes that need a sweep
+   */
+  public PodLedger(String self, boolean skips, Duration silentNodeTimeout, SweepSchedule schedule) {
+    this.self = self;
+    this.skips = skips;
+    this.schedule = schedule;
+    outages = new NodeOutages(silentNodeTimeout);
+  }
+
+  /**
+   * Records the present state of the pods and nodes.
+   *
+   * @param next the announced addresses with their pods
+   * @param declaredDeadAt for each dead node, the time since which it has been declared dead
+   *     without interruption
+   */
+  public void update(
+      List<NodeRulesAddress> next, Map<String, Long> declaredDeadAt, NodeView nodes, long now) {
+    Set<String> interrupted = outages.update(declaredDeadAt, nodes, now);
+    // Treat this node like one that has been silent when the first table arrives. The speaker
+    // cannot know whether the node has rebooted, and the table may still list its former pods.
+    if (table.isEmpty() && !next.isEmpty()) {
+      interrupted.add(self);
+    }
+    if (!next.equals(table)) {
+      recordTable(next, now);
+    }
+    if (!interrupted.isEmpty()) {
+      recordInterruption(interrupted, now);
+    }
+    records.forEach(
+        (address, pods) -> pods.values().forEach(pod -> applyOutages(address, pod, now)));
+    dropOldRecords(now);
+  }
+
+  private void recordTable(List<NodeRulesAddress> next, long now) {
+    Map<IpAddress, NodeRulesAddress> former = new HashMap<>(entries);
+    table = next;
+    entries = new HashMap<>();
+    for (NodeRulesAddress entry : next) {
+      entries.put(entry.address(), entry);
+      NodeRulesAddress before = former.remove(entry.address());
+      if (before == null) {
+        schedule.recordNewAddress(entry.address(), now);
+      }
+      if (!entry.equals(before)) {
+        recordEntry(before == null ? withoutPods(entry) : before, entry, now);
+      }
+    }
+    former.values().forEach(before -> recordEntry(before, withoutPods(before), now));
+  }
+
+  /** Returns the entry that stands for an address while the table does not have it. */
+  private static NodeRulesAddress withoutPods(NodeRulesAddress entry) {
+    return new NodeRulesAddress(
+        entry.address(),
+        false,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Optional.of(NodeRulesAddress.OtherPods.NONE),
+        entry.probed());
+  }
+
+  private void recordEntry(NodeRulesAddress before, NodeRulesAddress after, long now) {
+    IpAddress address = after.address();
+    Map<IpAddress, Pod> ready = byAddress(after.ports().stream().flatMap(PodLedger::pods));
+    Optional<Set<IpAddress>> listed = after.allPods();
+    addRecords(before, pod -> !ready.containsKey(pod.address()), now);
+    Map<IpAddress, PodRecord> pods = recordsOf(address);
+    before.allPods().orElse(Set.of()).stream()
+        .filter(pod -> listed.isPresent() && !listed.get().contains(pod))
+        .forEach(pod -> pods.computeIfAbsent(pod, unused -> new PodRecord("", now)));
+    for (IpAddress ip : List.copyOf(pods.keySet())) {
+      PodRecord pod = pods.get(ip);
+      Listing listing =
+          ready.containsKey(ip)
+              ? Listing.READY
+              : listed
+                  .map(all -> all.contains(ip) ? Listing.NOT_READY : Listing.LEFT)
+                  .orElse(Listing.UNKNOWN);
+      pod.probed = after.probed();
+      // Drop the record if its IP address may now belong to another pod.
+      if ((pod.listing == Listing.LEFT && listing != Listing.LEFT)
+          || (listing == Listing.READY && !ready.get(ip).node().equals(pod.node))) {
+        pods.remove(ip);
+      } else if (listing != pod.listing) {
+        if (pod.listing == Listing.READY && condition(pod.node).isDead()) {
+          pod.withdrawnAt = OptionalLong.of(now);
+        }
+        if (listing == Listing.LEFT) {
+          pod.terminating = before.isTerminating(ip);
+          schedule.recordDeparture(address, pod.interrupted, now);
+        }
+        pod.listing = listing;
+        pod.changedAt = now;
+      }
+    }
+    if (before.ports().isEmpty() && !after.ports().isEmpty()) {
+      schedule.recordFirstReadyPod(now);
+    }
+  }
+
+  /** Gives the matching ready pods of an entry a record, unless they have one. */
+  private void addRecords(NodeRulesAddress entry, Predicate<Pod> wanted, long now) {
+    for (Port port : entry.ports()) {
+      for (Pod pod : byAddress(pods(port)).values()) {
+        if (wanted.test(pod)) {
+          recordsOf(entry.address())
+              .computeIfAbsent(pod.address(), unused -> new PodRecord(pod.node(), now))
+              .ports
+              .put(port.port(), pod.port());
+        }
+      }
+    }
+  }
+
+  private void recordInterruption(Set<String> nodes, long now) {
+    table.forEach(entry -> addRecords(entry, pod -> nodes.contains(pod.node()), now));
+    allRecords().forEach(pod -> pod.interrupted |= nodes.contains(pod.node));
+  }
+
+  /**
+   * Keeps a listed pod's record alive during its node's outage, and discards the evidence against a
+   * pod if an outage explains why it does not answer. A pod on a silent node is given up only if
+   * clients have another pod to reconnect to. Without probes, the time after the node's return
+   * counts too, because a connection stays stalled until its client retransmits.
+   */
+  private void applyOutages(IpAddress address, PodRecord pod, long now) {
+    if (pod.listing != Listing.LEFT) {
+      pod.changedAt = outages.isSilent(pod.node) ? now : pod.changedAt;
+    } else if (outages.isBrieflySilent(pod.node, !pod.probed)
+        || (outages.isSilent(pod.node) && readyPorts(address).isEmpty())) {
+      pod.clearEvidence();
+    }
+  }
+
+  private void dropOldRecords(long now) {
+    Predicate<PodRecord> unlisted =
+        pod ->
+            (pod.listing == Listing.LEFT || pod.listing == Listing.UNKNOWN)
+                && pod.connections.isEmpty();
+    Predicate<PodRecord> expired =
+        pod ->
+            (pod.listing == Listing.READY || unlisted.test(pod))
+                && now - pod.changedAt > RECORD_LIFETIME.toNanos();
+    Predicate<PodRecord> unwanted =
+        allRecords().filter(unlisted).count() > MAX_UNLISTED ? expired.or(unlisted) : expired;
+    records.values().forEach(pods -> pods.values().removeIf(unwanted));
+    records.values().removeIf(Map::isEmpty);
+  }
+
+  /**
+   * Returns the treatment of all pods, as of the last {@link #update}.
+   *
+   * @param unresponsive the ready pods that do not answer through this node
+   */
+  public PodDecisions decide(Set<Destination> unresponsive, long now) {
+    Set<IpAddress> addresses = new TreeSet<>();
+    unresponsive.forEach(pod -> addresses.add(pod.address()));
+    if (!outages.isEmpty()) {
+      addresses.addAll(entries.keySet());
+    }
+    records.keySet().stream()
+        .filter(address -> records.get(address).values().stream().anyMatch(PodRecord::hasEnded))
+        .forEach(addresses::add);
+    PodDecisions decisions = PodDecisions.empty();
+    for (IpAddress address : addresses) {
+      Map<ServicePort, Port> ports = new LinkedHashMap<>();
+      readyPorts(address).forEach(port -> ports.put(port.port(), port));
+      records.getOrDefault(address, Map.of()).values().stream()
+          .flatMap(pod -> pod.ports.keySet().stream())
+          .forEach(port -> ports.putIfAbsent(port, new Port(port, false, false, List.of())));
+      ports.values().forEach(port -> decide(address, port, unresponsive, now, decisions));
+    }
+    return decisions;
+  }
+
+  private void decide(
+      IpAddress address, Port port, Set<Destination> unresponsive, long now, PodDecisions result) {
+    boolean tcp = port.port().protocol().equals(Ports.TCP);
+    Predicate<Pod> answers =
+        pod ->
+            !tcp
+                || !unresponsive.contains(
+                    new Destination(address, port.port().port(), pod.address()));
+    Map<IpAddress, PodRecord> known = records.getOrDefault(address, Map.of());
+    Map<IpAddress, Pod> ready = byAddress(pods(port));
+    Map<IpAddress, Pod> all = new TreeMap<>(ready);
+    known.forEach(
+        (ip, pod) -> {
+          if (pod.ports.containsKey(port.port())) {
+            all.putIfAbsent(ip, new Pod(ip, pod.ports.get(port.port()), pod.node));
+          }
+        });
+    Alternative alternative = alternative(ready.values(), answers);
+    List<Pod> live = new ArrayList<>();
+    List<Pod> skipped = new ArrayList<>();
+    for (Pod pod : all.values()) {
+      PodRecord history = known.get(pod.address());
+      NodeCondition node = condition(pod.node());
+      Treatment treatment =
+          Treatment.of(condition(history, answers.test(pod), alternative), node, alternative);
+      ServicePod key = new ServicePod(address, pod.address());
+      boolean isReady = ready.containsKey(pod.address());
+      boolean avoided = treatment == Treatment.SKIP || treatment == Treatment.RESET;
+      if (avoided && (isReady || (node.isDead() && wasJustWithdrawn(history, now)))) {
+        skipped.add(pod);
+        result.deletions().add(new Deletion(key, port.port(), false));
+      } else if (isReady) {
+        live.add(pod);
+      }
+      if (treatment == Treatment.RESET) {
+        result.deletions().add(new Deletion(key, port.port(), true));
+      }
+      if (treatment == Treatment.HOLD && tcp) {
+        result.held().add(new HeldPort(address, port.port().port()));
+        if (isReady && entries.get(address).probed() && outages.needsProbe(pod.node())) {
+          result
+              .probes()
+              .putIfAbsent(pod.node(), new Check(key, OptionalInt.of(pod.port()), List.of()));
+        }
+      }
+    }
+    if (!skipped.isEmpty() && !live.isEmpty()) {
+      result
+          .detours()
+          .add(new Detour(address, port.port(), port.selective(), port.affinity(), live, skipped));
+    }
+  }
+
+  private Alternative alternative(Collection<Pod> ready, Predicate<Pod> answers) {
+    if (ready.stream().allMatch(pod -> condition(pod.node()).isDead())) {
+      return Alternative.NONE;
+    }
+    return ready.stream().anyMatch(answers.and(pod -> condition(pod.node()) == NodeCondition.UP))
+        ? Alternative.HEALTHY
+        : Alternative.DOUBTFUL;
+  }
+
+  /**
+   * Returns the condition of a pod. One that is both unresponsive and unreachable counts as
+   * unresponsive if a healthy pod can take its clients, so that it is skipped.
+   */
+  private PodCondition condition(
+      @Nullable PodRecord pod, boolean answers, Alternative alternative) {
+    if (pod != null && pod.hasEnded()) {
+      return PodCondition.ENDED;
+    }
+    boolean unreachable =
+        pod != null
+            && pod.interrupted
+            && pod.listing != Listing.LEFT
+            && outages.hidesPods(pod.node);
+    if (!answers && (!unreachable || alternative == Alternative.HEALTHY)) {
+      return PodCondition.UNRESPONSIVE;
+    }
+    return unreachable ? PodCondition.UNREACHABLE : PodCondition.RUNNING;
+  }
+
+  /** Returns the condition of a node. No node counts as dead if skipping is turned off. */
+  private NodeCondition condition(String node) {
+    NodeCondition condition = outages.condition(node);
+    return condition.isDead() && !skips ? NodeCondition.SILENT : condition;
+  }
+
+  /** Returns whether kube-proxy may not know yet that a dead node's pod is no longer ready. */
+  private static boolean wasJustWithdrawn(@Nullable PodRecord pod, long now) {
+    return pod != null
+        && pod.withdrawnAt.isPresent()
+        && now - pod.withdrawnAt.getAsLong() < PROXY_DELAY.toNanos();
+  }
+
+  /** Returns the checks that are due of pods that have left, and records that they were made. */
+  public List<Check> startChecks(long now) {
+    Map<ServicePod, PodRecord> due = new HashMap<>();
+    records.forEach(
+        (address, pods) ->
+            pods.forEach(
+                (ip, pod) -> {
+                  if (!pod.connections.isEmpty()
+                      && sinceCheck(pod, now) >= CHECK_INTERVAL.toNanos()) {
+                    due.put(new ServicePod(address, ip), pod);
+                  }
+                }));
+    List<Check> checks = new ArrayList<>();
+    for (ServicePod key :
+        due.keySet().stream()
+            .sorted(Comparator.comparingLong(key -> -sinceCheck(due.get(key), now)))
+            .limit(MAX_CHECKS)
+            .toList()) {
+      PodRecord pod = due.get(key);
+      pod.checkedAt = OptionalLong.of(now);
+      checks.add(
+          new Check(
+              key,
+              pod.probed ? OptionalInt.of(pod.connections.get(0).podPort()) : OptionalInt.empty(),
+              pod.needsStall()
+                  ? pod.connections.stream().map(Flow::connection).toList()
+                  : List.of()));
+    }
+    return checks;
+  }
+
+  private static long sinceCheck(PodRecord pod, long now) {
+    return pod.checkedAt.isPresent() ? now - pod.checkedAt.getAsLong() : Long.MAX_VALUE;
+  }
+
+  /**
+   * Records the result of a probe. A refusal shows that the address is in use, so its clients get
+   * an answer too. It does not show that a silent node's pods are reachable, because it may come
+   * from a router.
+   */
+  public void recordProbe(ServicePod key, ProbeReply reply, long now) {
+    PodRecord pod = records.getOrDefault(key.address(), Map.of()).get(key.pod());
+    if (pod != null && pod.listing == Listing.LEFT) {
+      pod.recordProbe(reply != ProbeReply.NONE);
+    }
+    if (pod != null && reply == ProbeReply.ACCEPTED) {
+      outages.recordAnswer(pod.node, now);
+    }
+  }
+
+  /** Records the conntrack entry of a connection that a {@link Check} has named. */
+  public void recordConnection(Flow flow) {
+    PodRecord pod = records.getOrDefault(flow.destination(), Map.of()).get(flow.pod());
+    if (pod != null && pod.listing == Listing.LEFT && flow.isStalled()) {
+      pod.recordStall();
+    }
+  }
+
+  /** Returns a sweep that applies these decisions to conntrack. */
+  public Sweep newSweep(PodDecisions decisions) {
+    Map<IpAddress, Set<IpAddress>> listed = new HashMap<>();
+    // An address that the table has dropped has no pods, but may still have connections.
+    records.keySet().stream()
+        .filter(address -> !entries.containsKey(address))
+        .forEach(address -> listed.put(address, Set.of()));
+    table.forEach(entry -> entry.allPods().ifPresent(pods -> listed.put(entry.address(), pods)));
+    return new Sweep(decisions.deletions(), listed);
+  }
+
+  /** Records the connections to unlisted pods that a finished sweep has left in place. */
+  public void recordSweep(Sweep sweep, long now) {
+    Map<ServicePod, List<Flow>> found = sweep.connectionsToUnlistedPods();
+    records.forEach(
+        (address, pods) ->
+            pods.forEach(
+                (ip, pod) -> {
+                  if (!found.containsKey(new ServicePod(address, ip))) {
+                    pod.connections = List.of();
+                    pod.clearEvidence();
+                  }
+                }));
+    found.forEach((key, flows) -> recordConnections(key, flows, now));
+  }
+
+  private void recordConnections(ServicePod key, List<Flow> flows, long now) {
+    NodeRulesAddress entry = entries.get(key.address());
+    // Ignore a pod that the table has listed while the sweep was running.
+    if (entry != null && entry.allPods().map(all -> all.contains(key.pod())).orElse(true)) {
+      return;
+    }
+    Map<IpAddress, PodRecord> pods = recordsOf(key.address());
+    boolean probed =
+        entry == null ? pods.values().stream().allMatch(pod -> pod.probed) : entry.probed();
+    PodRecord pod = pods.computeIfAbsent(key.pod(), unused -> new PodRecord("", now));
+    pod.listing = Listing.LEFT;
+    pod.probed = probed;
+    pod.connections = flows;
+    for (Flow flow : flows) {
+      pod.ports.put(new ServicePort(Ports.TCP, flow.port()), flow.podPort());
+      recordConnection(flow);
+    }
+  }
+
+  /**
+   * Returns the nanoseconds after which the caller must update the ledger even if no input has
+   * changed, or {@code Long.MAX_VALUE}.
+   */
+  public long nextUpdateIn(long now) {
+    boolean watching =
+        allRecords()
+            .filter(pod -> !pod.connections.isEmpty())
+            .anyMatch(pod -> pod.isMissingProbes() || now - pod.changedAt < CLOSE_WATCH.toNanos());
+    return Math.min(outages.nextChangeIn(), watching ? CHECK_INTERVAL.toNanos() : Long.MAX_VALUE);
+  }
+
+  private Map<IpAddress, PodRecord> recordsOf(IpAddress address) {
+    return records.computeIfAbsent(address, unused -> new HashMap<>());
+  }
+
+  private Stream<PodRecord> allRecords() {
+    return records.values().stream().flatMap(pods -> pods.values().stream());
+  }
+
+  private List<Port> readyPorts(IpAddress address) {
+    return entries.containsKey(address) ? entries.get(address).ports() : List.of();
+  }
+
+  private static Stream<Pod> pods(Port port) {
+    return port.pods().stream();
+  }
+
+  /**
+   * Returns the pods by their IP addresses. If two have the same address, the one on a live node is
+   * chosen, because it has inherited the address from the other.
+   */
+  private Map<IpAddress, Pod> byAddress(Stream<Pod> pods) {
+    return pods.collect(
+        Collectors.toMap(
+            Pod::address,
+            pod -> pod,
+            (first, second) -> outages.isSilent(first.node()) ? second : first));
+  }
+}

@@ -1,0 +1,182 @@
+package io.herald.datapath.pods.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.model.net.Flow;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Tests the ledger with its sweeps and their schedule. {@link LedgerScenario} explains the scripts.
+ */
+class PodLedgerTest {
+  private static final String ONE_POD = "ready=b1 +70 connect=b1 +1 ";
+  private static final String TWO_PODS = "ready=b1,c2 +70 connect=b1 +1 ";
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a terminating pod vanishes   | ready=c2 terminating=b1 +5 terminating= mute=b1 +1 ?entries=b1 +1 ?entries=
+          it has no successor          | ready= terminating=b1 +5 terminating= mute=b1 +2 ?entries=
+          the table drops its address  | ready= terminating=b1 +5 table=absent mute=b1 +2 ?entries=
+          it runs on for a while       | ready=c2 terminating=b1 +5 terminating= +600 ?entries=b1 mute=b1 +2 ?entries=
+          it is still listed           | ready=c2 terminating=b1 mute=b1 stalled=b1 +600 ?entries=b1
+          a pod completes              | ready=c2 mute=b1 +3600 ?entries=b1 stalled=b1 +1 ?entries=
+          a pod is relabelled          | ready=c2 +3600 stalled=b1 +10 ?entries=b1
+          then its node is silent      | ready=c2 +5 dead=b mute=b1 stalled=b1 +19 dead= mute= +600 ?entries=b1
+          its node was silent before   | dead=b mute=b1 +2 dead= mute= +1 ready=c2 +600 ?entries=b1
+          its node reboots a day later | ready=c2 +86400 dead=b mute=b1 +8 dead= +2 ?entries=
+          its node stays dead          | ready=c2 +900 dead=b mute=b1 +20 ?entries=b1 +1 ?entries=
+          its node is down, no vote    | ready=c2 +5 down=b mute=b1 +20 ?entries=b1 +2 ?entries=
+          a policy drops the probes    | ready=c2 mute=b1 +3600 ?entries=b1
+          ... long after a pause       | dead=b mute=b1 +2 dead= +121 ready=c2 +600 ?entries=b1
+          a short reboot               | dead=b mute=b1 +8 dead= +3 ready= +5 ?entries=
+          a long reboot                | dead=b mute=b1 +50 ready= unready=b1 +900 dead= +900 ?entries=b1 unready= +2 ?entries=
+          a reboot without a vote      | down=b mute=b1 +8 down= ready=b3 +2 ?entries=
+          a long pause                 | dead=b mute=b1 +50 ready= unready=b1 +300 table=absent +900 dead= mute= +60 ?entries=b1
+          the last pod is replaced     | dead=b mute=b1 +50 ready= unready=b1 +3600 ?entries=b1 ready=c2 +1 ?entries=
+          a new pod gets the address   | ready= terminating=b1 +5 terminating= mute=b1 +1 ready=c1 +60 ?entries=b1
+          an unlisted pod gets it      | ready=c2 terminating=b1 +5 terminating= mute=b1 +9 connect=c1 mute= +600 ?entries=c1
+          the table may lack pods      | table=partial ready=c2 mute=b1 stalled=b1 stray=b1 +600 ?entries=b1,b1
+          kube-proxy is slow           | ready=c2 mute=b1 stalled=b1 +3 ?entries= stray=b1 +3 ?entries= stray=b1 +3 ?entries=
+          """)
+  void connection_isReset_onlyIfItsPodHasEnded(String what, String script) {
+    new LedgerScenario().play(ONE_POD + script);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          policy Local                | unready=a1 +70 connect=a1 unready=b2 terminating=a1 +3 terminating= mute=a1 +2 ?entries=
+          another node is off for long | dead=c unready=a1 +70 connect=a1 unready=b2 mute=a1 stalled=a1 +2 ?entries=
+          the pod left before the start | inside=b1 ready=c2 mute=b1 +30 ?entries=b1 stalled=b1 +1 ?entries=
+          ... and some node is silent | inside=b1 ready=c2 dead=b mute=b1 stalled=b1 +10 ?entries=b1
+          a client inside the cluster | ready=b1 +200 inside=b1 ready=c2 terminating=b1 +1 terminating= mute=b1 +63 ?entries=
+          a client of a new address   | ready=b1 +1 inside=b1 ready=c2 mute=b1 stalled=b1 +5 ?entries=
+          entries from before the start | stray=x0,a1,a2 ready=a2 +1 ?entries=a2
+          a slow application          | ready=a1 +70 stray=a1 ready= unready=a2 +1 ?entries= +150 stray=x0 ready=a2 unready= +1 ?entries=
+          kube-proxy starts late      | unready=a1 +5 stray=x0 +60 ?entries=
+          a server on the node itself | inside=x0 ready=b1 mute=x0 stalled=x0 +600 ?entries=x0
+          """)
+  void sweep_findsEntriesWithoutAHistory(String what, String script) {
+    new LedgerScenario().play(script);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          until the node returns     | ready=b1 dead=b +1 ?skipped= ready=b1,c2 +3600 ?skipped=b1 dead= +1 ?skipped=
+          until kube-proxy must know | dead=b +1 ready=c2 unready=b1 +60 ?skipped=b1 +1 ?skipped=
+          a pod that left earlier    | ready=c2 +5 dead=b +1 ?skipped=
+          the last pods              | dead=b,c +60 ?skipped= ?entries=b1
+          a reused IP address        | dead=b +1 ready=b1,c1,c2 +30 ?skipped= ready=c1,c2 +9 ready=c2 unready=c1 +9 ?skipped= ?entries=b1
+          flows move at once         | udp=b1,c2 stray=b1 dead=b +1 ?entries=b1,c2
+          connections wait for 20 s  | dead=b +20 ?entries=b1 +1 ?entries=
+          the node returns briefly   | dead=b +15 dead= +1 dead=b +20 ?entries=b1 +1 ?entries=
+          this node is cut off       | dead=b awaited=b +40 awaited= +19 ?entries=b1 +1 ?entries=
+          an unresponsive pod        | udp=b1 stray=b1 unresponsive=b1 +60 ?skipped=b1 ?entries=b1,b1
+          ... on a node without a vote | down=b mute=b1 unresponsive=b1 +1 ?skipped=b1 ?held=no
+          ... is the last one alive  | unresponsive=b1 dead=c +1 ?skipped=c2
+          """)
+  void pod_isSkipped_whileAnotherCanServe(String what, String script) {
+    new LedgerScenario().play(TWO_PODS + script);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a pause                  | ?held=no down=b mute=b1 +40 ?held=yes down= mute= +9 ?held=yes +1 ?held=no
+          Kubernetes notices it    | dead=b mute=b1 +50 ready= unready=b1 +250 ?held=yes dead= ready=b1 unready= +2 ?held=yes
+          another pod is not ready | unready=c2 dead=b mute=b1 +1 ?held=yes
+          a pod starts elsewhere   | down=b mute=b1 +8 ready=c2 unready=b1 +1 ?held=no
+          a reboot                 | down=b mute=b1 +8 ready= +1 ?held=no ready=b2 +1 ?held=no
+          the pod network works    | dead=b +1 ?held=yes +2 ?held=no +99 ?held=no
+          the pod answers first    | down=b mute=b1 +3 mute= +1 down= +5 ?held=yes
+          a second pause           | down=b +1 down= +1 down=b mute=b1 +60 ?held=yes
+          a pause after a fault    | down=b +3 ?held=no down= +1 ?held=no down=b mute=b1 +1 ?held=yes
+          """)
+  void port_isHeld_whileItsClientsCanOnlyWait(String what, String script) {
+    new LedgerScenario().play(ONE_POD + script);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a pod vanishes     | ready=c2 terminating=b1 +1 terminating= +600 ?entries=b1 stalled=b1 +1 ?entries=
+          its node is paused | ready=c2 +1 dead=b stalled=b1 +4 dead= +4 stalled= +600 ?entries=b1
+          the only pod waits | dead=b +60 ?held=yes
+          """)
+  void exemptService_getsNoProbes(String what, String script) {
+    assertThat(new LedgerScenario().play("table=unprobed " + ONE_POD + script).probes).isZero();
+  }
+
+  @Test
+  void longerSilentNodeTimeout_delaysTheReset() {
+    new LedgerScenario(true, Duration.ofSeconds(60))
+        .play(TWO_PODS + "dead=b +60 ?entries=b1 +1 ?entries=");
+  }
+
+  @Test
+  void withoutSkipping_onlyPodsThatHaveEndedAreReset() {
+    new LedgerScenario(false, Duration.ofSeconds(5))
+        .play(TWO_PODS + "dead=b mute=b1 +60 ?skipped= ?entries=b1 ready=c2 +3 ?entries=");
+  }
+
+  @Test
+  void idleLedger_stopsSweeping() {
+    var scenario = new LedgerScenario().play(ONE_POD + "ready=c2 mute=b1 stalled=b1 +200");
+    int sweeps = scenario.sweeps;
+    int probes = scenario.probes;
+
+    scenario.play("+3600");
+
+    assertThat(List.of(scenario.sweeps, scenario.probes)).containsExactly(sweeps, probes);
+  }
+
+  /** The speaker starts, and then one pod is replaced every 2 s for two minutes. */
+  @ParameterizedTest
+  @CsvSource({"'', 5", "connect=c200, 41"})
+  void changingPods_causeFewSweeps_unlessThisNodeHasClients(String client, int limit) {
+    var scenario = new LedgerScenario();
+
+    for (int pod = 1; pod <= 60; pod++) {
+      scenario.play("ready=c200,b%d %s +2".formatted(pod, client));
+    }
+
+    assertThat(scenario.sweeps).isBetween(2, limit);
+  }
+
+  @Test
+  void sweep_keepsABoundedSample_thatIncludesAStalledConnection() {
+    var sweep = new Sweep(Set.of(), Map.of(LedgerScenario.ADDRESS, Set.of()));
+    var first = new IpAddress(IpFamily.IPV4, 0, 0);
+
+    for (int i = 0; i < 200_000; i++) {
+      var pod = new IpAddress(IpFamily.IPV4, 0, i % 2000);
+      sweep.visit(LedgerScenario.flow(Flow.TCP, pod, true, Flow.TcpState.ESTABLISHED));
+    }
+    sweep.visit(LedgerScenario.flow(Flow.TCP, first, true, Flow.TcpState.STALLED));
+
+    assertThat(sweep.connectionsToUnlistedPods()).hasSize(Sweep.MAX_PODS);
+    assertThat(sweep.connectionsToUnlistedPods().get(new ServicePod(LedgerScenario.ADDRESS, first)))
+        .hasSize(Sweep.MAX_CONNECTIONS_PER_POD)
+        .anyMatch(Flow::isStalled);
+  }
+}
