@@ -81,8 +81,9 @@ public final class PodRules {
    * Creates an instance, which has loaded no rules yet.
    *
    * @param skips whether the pods of dead nodes are skipped and reset
-   * @param silentNodeTimeout the setting of that name. Zero turns off passing packets between
-   *     nodes, so packets are not held either, because their connections could not continue
+   * @param silentNodeTimeout how long a node must be dead before the connections to its pods are
+   *     reset. Zero turns off passing packets between nodes, so packets are not held either,
+   *     because their connections could not continue
    */
   public PodRules(
       String node,

@@ -12,8 +12,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The nodes that are silent or have just returned, as this node sees them. Not thread-safe; times
- * are those of {@link System#nanoTime}.
+ * The outages of other nodes, as this node sees them. A node is <i>silent</i> while it is down or
+ * declared dead, and its outage lasts until {@link #RETURN_DELAY} after it has returned. Not
+ * thread-safe; times are those of {@link System#nanoTime}.
  */
 final class NodeOutages {
 
@@ -50,6 +51,11 @@ final class NodeOutages {
   private final Map<String, Outage> outages = new HashMap<>();
   private Map<String, Long> deadSince = Map.of();
   private Set<String> silent = Set.of();
+
+  // Each of these two sets also has the empty name, unless it has no node.
+  private final Set<String> brieflySilent = new HashSet<>();
+  private final Set<String> returned = new HashSet<>();
+
   private OptionalLong cutOffAt = OptionalLong.empty();
   private long now;
 
@@ -85,6 +91,16 @@ final class NodeOutages {
       outage.podsReachable = now - outage.podAnsweredAt.orElse(now) >= CONFIRMATION_DELAY.toNanos();
     }
     outages.values().removeIf(outage -> now - outage.lastSilentAt >= RETURN_DELAY.toNanos());
+    brieflySilent.clear();
+    returned.clear();
+    outages.forEach(
+        (node, outage) -> {
+          if (!silent.contains(node)) {
+            Collections.addAll(returned, node, "");
+          } else if (remainingWait(outage.beganAt) > 0) {
+            Collections.addAll(brieflySilent, node, "");
+          }
+        });
     return begun;
   }
 
@@ -114,19 +130,13 @@ final class NodeOutages {
   }
 
   /**
-   * Returns whether a node has not been silent for long enough to give up on its pods. If the name
-   * is empty, because the pod's node is unknown, any node counts.
+   * Returns whether a node is silent, but not yet for long enough to treat its pods as ended. If
+   * the name is empty, because the pod's node is unknown, the result is true if it is for any node.
    *
-   * @param evenIfReturned whether a node still counts during the {@link #RETURN_DELAY}
+   * @param evenIfReturned whether the result is also true during the {@link #RETURN_DELAY}
    */
   boolean isBrieflySilent(String node, boolean evenIfReturned) {
-    return outages.entrySet().stream()
-        .filter(outage -> node.isEmpty() || outage.getKey().equals(node))
-        .anyMatch(
-            outage ->
-                silent.contains(outage.getKey())
-                    ? remainingWait(outage.getValue().beganAt) > 0
-                    : evenIfReturned);
+    return brieflySilent.contains(node) || (evenIfReturned && returned.contains(node));
   }
 
   NodeCondition condition(String node) {

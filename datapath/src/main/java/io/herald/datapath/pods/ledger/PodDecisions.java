@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The {@link Treatment} of all pods at one moment, arranged by what carries it out.
+ * The actions that apply the {@link Treatment} of all pods at one moment.
  *
  * @param detours the ports of which some pods are skipped
  * @param held the ports whose packets are dropped if no node knows their connection

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's one history of the pods behind the announced addresses, from which it decides the
+ * Records how the pods in the allocator's table of announced addresses change, and decides the
  * {@link Treatment} of each. A pod gets a {@link PodRecord} when it stops being ready, when it
  * leaves its Service, or when its node falls silent. Other pods need none.
  *
@@ -58,8 +58,8 @@ public final class PodLedger {
   static final Duration RECORD_LIFETIME = Duration.ofMinutes(2);
 
   /**
-   * The number of records of unlisted pods without connections above which all of those are
-   * dropped. They take about 6 MB, and a sweep still finds the connections to their pods.
+   * The most records that are kept of unlisted pods without connections. They take about 6 MB. The
+   * oldest are dropped first, and a sweep still finds the connections to their pods.
    */
   static final int MAX_UNLISTED = 20_000;
 
@@ -109,8 +109,8 @@ public final class PodLedger {
   public void update(
       List<NodeRulesAddress> next, Map<String, Long> declaredDeadAt, NodeView nodes, long now) {
     Set<String> interrupted = outages.update(declaredDeadAt, nodes, now);
-    // Treat this node like one that has been silent when the first table arrives. The speaker
-    // cannot know whether the node has rebooted, and the table may still list its former pods.
+    // When the table stops being empty, treat this node as if it had been silent. A speaker that
+    // starts cannot know whether its node has rebooted, and the table may still list its old pods.
     if (table.isEmpty() && !next.isEmpty()) {
       interrupted.add(self);
     }
@@ -209,22 +209,30 @@ public final class PodLedger {
 
   private void recordInterruption(Set<String> nodes, long now) {
     table.forEach(entry -> addRecords(entry, pod -> nodes.contains(pod.node()), now));
-    allRecords().forEach(pod -> pod.interrupted |= nodes.contains(pod.node));
+    allRecords().filter(pod -> nodes.contains(pod.node)).forEach(PodRecord::recordInterruption);
   }
 
   /**
-   * Keeps a listed pod's record alive during its node's outage, and discards the evidence against a
-   * pod if an outage explains why it does not answer. A pod on a silent node is given up only if
-   * clients have another pod to reconnect to. Without probes, the time after the node's return
-   * counts too, because a connection stays stalled until its client retransmits.
+   * Keeps a listed pod's record from expiring while its node is silent, and discards the evidence
+   * against a pod that is {@linkplain #isExcused excused}.
    */
   private void applyOutages(IpAddress address, PodRecord pod, long now) {
     if (pod.listing != Listing.LEFT) {
       pod.changedAt = outages.isSilent(pod.node) ? now : pod.changedAt;
-    } else if (outages.isBrieflySilent(pod.node, !pod.probed)
-        || (outages.isSilent(pod.node) && readyPorts(address).isEmpty())) {
+    } else if (isExcused(address, pod)) {
       pod.clearEvidence();
     }
+  }
+
+  /**
+   * Returns whether an outage explains why a pod does not answer. A pod on a silent node can count
+   * as ended only if its address has a ready pod, to which clients can reconnect. A pod that is
+   * exempt from probes is also excused just after its node has returned, because a connection stays
+   * stalled until its client retransmits.
+   */
+  private boolean isExcused(IpAddress address, PodRecord pod) {
+    return outages.isBrieflySilent(pod.node, !pod.probed)
+        || (outages.isSilent(pod.node) && readyPorts(address).isEmpty());
   }
 
   private void dropOldRecords(long now) {
@@ -232,13 +240,19 @@ public final class PodLedger {
         pod ->
             (pod.listing == Listing.LEFT || pod.listing == Listing.UNKNOWN)
                 && pod.connections.isEmpty();
+    Set<PodRecord> surplus =
+        allRecords().count() <= MAX_UNLISTED
+            ? Set.of()
+            : allRecords()
+                .filter(unlisted)
+                .sorted(Comparator.comparingLong(pod -> now - pod.changedAt))
+                .skip(MAX_UNLISTED)
+                .collect(Collectors.toSet());
     Predicate<PodRecord> expired =
         pod ->
             (pod.listing == Listing.READY || unlisted.test(pod))
                 && now - pod.changedAt > RECORD_LIFETIME.toNanos();
-    Predicate<PodRecord> unwanted =
-        allRecords().filter(unlisted).count() > MAX_UNLISTED ? expired.or(unlisted) : expired;
-    records.values().forEach(pods -> pods.values().removeIf(unwanted));
+    records.values().forEach(pods -> pods.values().removeIf(expired.or(surplus::contains)));
     records.values().removeIf(Map::isEmpty);
   }
 
@@ -363,7 +377,9 @@ public final class PodLedger {
         && now - pod.withdrawnAt.getAsLong() < PROXY_DELAY.toNanos();
   }
 
-  /** Returns the checks that are due of pods that have left, and records that they were made. */
+  /**
+   * Returns the checks that are due, and records their time. Only pods that have left are checked.
+   */
   public List<Check> startChecks(long now) {
     Map<ServicePod, PodRecord> due = new HashMap<>();
     records.forEach(
@@ -371,6 +387,7 @@ public final class PodLedger {
             pods.forEach(
                 (ip, pod) -> {
                   if (!pod.connections.isEmpty()
+                      && !isExcused(address, pod)
                       && sinceCheck(pod, now) >= CHECK_INTERVAL.toNanos()) {
                     due.put(new ServicePod(address, ip), pod);
                   }
@@ -399,9 +416,9 @@ public final class PodLedger {
   }
 
   /**
-   * Records the result of a probe. A refusal shows that the address is in use, so its clients get
-   * an answer too. It does not show that a silent node's pods are reachable, because it may come
-   * from a router.
+   * Records the result of a probe. A refusal shows that something uses the pod's IP address, so a
+   * client gets a reply or a reset, and does not hang. It does not show that a silent node's pods
+   * are reachable, because it may come from a router.
    */
   public void recordProbe(ServicePod key, ProbeReply reply, long now) {
     PodRecord pod = records.getOrDefault(key.address(), Map.of()).get(key.pod());
@@ -467,8 +484,8 @@ public final class PodLedger {
   }
 
   /**
-   * Returns the nanoseconds after which the caller must update the ledger even if no input has
-   * changed, or {@code Long.MAX_VALUE}.
+   * Returns the nanoseconds until the next update is urgent, or {@code Long.MAX_VALUE}. The caller
+   * must also update the ledger every few seconds, because the other deadlines are not included.
    */
   public long nextUpdateIn(long now) {
     boolean watching =

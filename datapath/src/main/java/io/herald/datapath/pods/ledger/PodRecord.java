@@ -54,6 +54,7 @@ final class PodRecord {
 
   OptionalLong checkedAt = OptionalLong.empty();
   private int missedProbes;
+  private boolean dropsProbes;
   private boolean stalled;
 
   PodRecord(String node, long now) {
@@ -61,8 +62,18 @@ final class PodRecord {
     changedAt = now;
   }
 
+  /**
+   * Records that the pod's node has fallen silent. That is no sign against a pod that was already
+   * missing its probes, because those would show nothing new after the node's return.
+   */
+  void recordInterruption() {
+    interrupted |= missedProbes < REQUIRED_MISSES && !dropsProbes;
+    dropsProbes = !interrupted;
+  }
+
   void recordProbe(boolean answered) {
     if (answered) {
+      dropsProbes = false;
       clearEvidence();
     } else {
       missedProbes++;

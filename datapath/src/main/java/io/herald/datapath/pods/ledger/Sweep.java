@@ -24,10 +24,16 @@ import java.util.Set;
  */
 public final class Sweep {
 
-  /** The most unlisted pods whose connections are collected. A later sweep finds further ones. */
+  /**
+   * The most unlisted pods whose connections are collected. As many again are collected if they
+   * have a stalled connection, so that running pods cannot hide one that has ended.
+   */
   static final int MAX_PODS = 1024;
 
-  /** The most connections that are collected for one pod. Stalled ones are preferred. */
+  /**
+   * The most connections that are collected for one pod. If any is stalled, one of those is
+   * included.
+   */
   static final int MAX_CONNECTIONS_PER_POD = 64;
 
   private final Set<Deletion> deletions;
@@ -80,7 +86,7 @@ public final class Sweep {
 
   private void collect(Flow flow) {
     var pod = new ServicePod(flow.destination(), flow.pod());
-    if (found.size() < MAX_PODS || found.containsKey(pod)) {
+    if (found.size() < (flow.isStalled() ? 2 * MAX_PODS : MAX_PODS) || found.containsKey(pod)) {
       List<Flow> flows = found.computeIfAbsent(pod, unused -> new ArrayList<>());
       if (flows.size() < MAX_CONNECTIONS_PER_POD) {
         flows.add(flow);

@@ -28,7 +28,10 @@ public final class SweepSchedule {
   /** The shortest pause after a sweep, unless there are new entries to delete. */
   static final Duration MIN_PAUSE = Duration.ofSeconds(3);
 
-  /** The pause is at least this multiple of a sweep's duration, which limits the CPU time. */
+  /**
+   * The pause is this multiple of a sweep's duration, up to {@link #MAX_DELAY}, which limits the
+   * CPU time.
+   */
   private static final int PAUSE_FACTOR = 20;
 
   static final Duration MAX_DELAY = Duration.ofMinutes(1);
@@ -45,10 +48,15 @@ public final class SweepSchedule {
   private Set<Deletion> applied = Set.of();
   private OptionalLong dueAt = OptionalLong.empty();
   private OptionalLong pausedUntil = OptionalLong.empty();
+  private OptionalLong lastDepartureAt = OptionalLong.empty();
+  private boolean repeatsDeletions;
   private boolean failing;
   private long startedAt;
 
-  /** The delay of the next repetition after a reset, which doubles up to {@link #MAX_DELAY}. */
+  /**
+   * The delay of the next repetition after a reset. It doubles after each sweep, and the
+   * repetitions end when it reaches {@link #MAX_DELAY}.
+   */
   private long repetitionDelay = Long.MAX_VALUE;
 
   void recordNewAddress(IpAddress address, long now) {
@@ -72,10 +80,14 @@ public final class SweepSchedule {
    */
   void recordDeparture(IpAddress address, boolean interrupted, long now) {
     changed.add(address);
+    lastDepartureAt = OptionalLong.of(now);
     request(interrupted || usedAt.containsKey(address) ? now : now + MAX_DELAY.toNanos());
   }
 
-  /** Records that an address has a ready pod again, which can reset the connections that hang. */
+  /**
+   * Requests a sweep, because a client whose entry is deleted can now reach a pod that resets its
+   * connection.
+   */
   void recordFirstReadyPod(long now) {
     request(now);
   }
@@ -85,7 +97,7 @@ public final class SweepSchedule {
    * been loaded anew, and may have been missing.
    */
   public void repeatDeletions() {
-    applied = Set.of();
+    repeatsDeletions = true;
   }
 
   private void request(long at) {
@@ -97,7 +109,7 @@ public final class SweepSchedule {
   /** Returns the nanoseconds until the next sweep is due, or {@code Long.MAX_VALUE}. */
   public long dueIn(Set<Deletion> deletions, long now) {
     long pause = Math.max(0, pausedUntil.orElse(now) - now);
-    if (!applied.containsAll(deletions)) {
+    if (repeatsDeletions || !applied.containsAll(deletions)) {
       return failing ? pause : 0;
     }
     applied = deletions;
@@ -108,6 +120,11 @@ public final class SweepSchedule {
     startedAt = now;
     dueAt = OptionalLong.empty();
     changed.clear();
+    repeatsDeletions = false;
+    // Sweep once more after the last pod has left, because a slow kube-proxy may still choose it.
+    if (lastDepartureAt.isPresent() && now - lastDepartureAt.getAsLong() < MAX_DELAY.toNanos()) {
+      request(lastDepartureAt.getAsLong() + MAX_DELAY.toNanos());
+    }
   }
 
   public void recordFailure(long now) {

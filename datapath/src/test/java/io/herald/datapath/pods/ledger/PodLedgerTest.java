@@ -38,6 +38,7 @@ class PodLedgerTest {
           its node stays dead          | ready=c2 +900 dead=b mute=b1 +20 ?entries=b1 +1 ?entries=
           its node is down, no vote    | ready=c2 +5 down=b mute=b1 +20 ?entries=b1 +2 ?entries=
           a policy drops the probes    | ready=c2 mute=b1 +3600 ?entries=b1
+          ... and its node is silent   | ready=c2 mute=b1 +9 dead=b +3 dead= +1 dead=b +3 dead= +600 ?entries=b1
           ... long after a pause       | dead=b mute=b1 +2 dead= +121 ready=c2 +600 ?entries=b1
           a short reboot               | dead=b mute=b1 +8 dead= +3 ready= +5 ?entries=
           a long reboot                | dead=b mute=b1 +50 ready= unready=b1 +900 dead= +900 ?entries=b1 unready= +2 ?entries=
@@ -63,6 +64,7 @@ class PodLedgerTest {
           the pod left before the start | inside=b1 ready=c2 mute=b1 +30 ?entries=b1 stalled=b1 +1 ?entries=
           ... and some node is silent | inside=b1 ready=c2 dead=b mute=b1 stalled=b1 +10 ?entries=b1
           a client inside the cluster | ready=b1 +200 inside=b1 ready=c2 terminating=b1 +1 terminating= mute=b1 +63 ?entries=
+          kube-proxy chooses it late  | ready=b1,c2 +200 connect=c2 ready=c2 +5 inside=b1 mute=b1 stalled=b1 +60 ?entries=c2
           a client of a new address   | ready=b1 +1 inside=b1 ready=c2 mute=b1 stalled=b1 +5 ?entries=
           entries from before the start | stray=x0,a1,a2 ready=a2 +1 ?entries=a2
           a slow application          | ready=a1 +70 stray=a1 ready= unready=a2 +1 ?entries= +150 stray=x0 ready=a2 unready= +1 ?entries=
@@ -161,6 +163,17 @@ class PodLedgerTest {
     }
 
     assertThat(scenario.sweeps).isBetween(2, limit);
+  }
+
+  @Test
+  void detoursThatAreReloadedDuringASweep_needAnotherSweep() {
+    var schedule = new SweepSchedule();
+    schedule.recordStart(0);
+
+    schedule.repeatDeletions();
+    schedule.recordSuccess(new Sweep(Set.of(), Map.of()), 1);
+
+    assertThat(schedule.dueIn(Set.of(), 1)).isZero();
   }
 
   @Test
