@@ -56,7 +56,10 @@ class EndedPodsIT extends TrafficFixture {
   /** On a busy machine, a client may need its retransmission after 13 s or after 26 s. */
   private static final int BUSY_SECONDS = 30;
 
-  /** How a pod ends. Only a deleted pod is listed as terminating first. */
+  /**
+   * How a pod ends. Only a deleted pod is listed as terminating first. A completed pod can stay in
+   * its EndpointSlice as not ready, because the change of its phase does not update the slice.
+   */
   private enum End {
     DELETED,
     COMPLETED,
@@ -77,6 +80,7 @@ class EndedPodsIT extends TrafficFixture {
   }
 
   @Test
+  @Tag("gate")
   @Tag("timed")
   void virtualMachineMigrates_localConnectionsContinue_andNoneHangs() {
     migrate(End.DELETED);

@@ -24,6 +24,7 @@ import org.junit.platform.suite.api.Suite;
   MovesIT.class,
   SilentPodsIT.class,
   OnePodIT.class,
+  EndedPodsIT.class,
   InterruptionsIT.class,
   RoutedServicesIT.class,
   InstallerIT.class,
