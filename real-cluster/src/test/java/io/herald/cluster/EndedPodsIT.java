@@ -120,22 +120,36 @@ class EndedPodsIT extends TrafficFixture {
 
   @Test
   @Tag("timed")
-  void podsVanish_everyConnectionIsReset_alsoIfItWasIdleOrThePodIsNotProbed() {
+  void podsVanish_everyConnectionIsReset_alsoIfThePodIsNotProbed() {
     var successor = start(pod("successor", a));
     var deleted = start(pod("deleted", c, "deleted"));
     var completed = start(pod("completed", c, "completed"));
     var unprobed = start(pod("unprobed", c, "unprobed"));
     var addresses = new ArrayList<>(expose("deleted", "completed"));
     addresses.addAll(expose("unprobed", b, "herald.io/probe: 'false'"));
-    try (var talking = open(addresses, Kind.TALKING);
-        var idle = open(addresses, Kind.LISTENING)) {
+    try (var talking = open(addresses, Kind.TALKING)) {
       join(successor, "deleted", "completed", "unprobed");
       long ended = vanish(deleted, End.DELETED);
       vanish(completed, End.COMPLETED);
       vanish(unprobed, End.DELETED);
       assertPromptResets("pods vanish", talking, ended);
+    }
+  }
 
-      Sleep.until(ended + DECISION.multipliedBy(2).toNanos());
+  /** No client sends while the pods vanish, so no connection stalls until later. */
+  @Test
+  @Tag("timed")
+  void podsOfIdleClientsVanish_everyConnectionIsResetOnceItSends() {
+    var successor = start(pod("successor", a));
+    var deleted = start(pod("deleted", c, "deleted"));
+    var forced = start(pod("forced", c, "forced", "unprobed"));
+    var addresses = new ArrayList<>(expose("deleted", "forced"));
+    addresses.addAll(expose("unprobed", b, "herald.io/probe: 'false'"));
+    try (var idle = open(addresses, Kind.LISTENING)) {
+      join(successor, "deleted", "forced", "unprobed");
+      vanish(deleted, End.DELETED);
+      vanish(forced, End.FORCE_DELETED);
+      Sleep.during(DECISION.multipliedBy(2));
       assertPromptResets("idle clients of vanished pods send", idle, System.nanoTime());
     }
   }
