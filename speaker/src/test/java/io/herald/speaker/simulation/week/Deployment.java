@@ -29,6 +29,9 @@ final class Deployment {
   private int replicas;
   private int version;
 
+  /** The version whose pods need up to 150 s to become ready, if there is one. */
+  private int slowVersion = -1;
+
   Deployment(Cluster cluster) {
     this.cluster = cluster;
     name = "app" + cluster.nextNumber();
@@ -52,6 +55,11 @@ final class Deployment {
     strategy = next;
     version++;
     reconcile();
+  }
+
+  void updateToSlowVersion(Strategy next) {
+    slowVersion = version + 1;
+    update(next);
   }
 
   /** Runs a pod that has these labels, but not the ports. */
@@ -109,6 +117,13 @@ final class Deployment {
       later(pod, pod.running ? preStop + drain : 0, () -> exit(pod));
     }
     changed(pod, "is terminating");
+  }
+
+  /** Ends a pod that was never terminating, as when it completes or is deleted by force. */
+  void vanish(Pod pod) {
+    if (pod.running) {
+      exit(pod);
+    }
   }
 
   /** Makes the readiness probe fail for a while. The pod keeps its connections. */
@@ -170,10 +185,12 @@ final class Deployment {
           }
           pod.running = true;
           // The kubelet usually reports a pod without a probe as ready together with its address.
-          boolean probed = hasProbe && pod.hasPorts;
+          boolean slow = pod.version == slowVersion;
+          boolean probed = (hasProbe || slow) && pod.hasPorts;
           pod.ready = !probed && !cluster.oneIn(4);
           if (!pod.ready) {
-            long wait = probed ? cluster.millis(1000, 15_000) : cluster.millis(10, 1000);
+            long wait =
+                probed ? cluster.millis(1000, slow ? 150_000 : 15_000) : cluster.millis(10, 1000);
             later(pod, wait, () -> setReady(pod, pod.running));
           }
           changed(pod, "runs at " + pod.ip + (pod.ready ? ", and is ready" : ", not ready yet"));

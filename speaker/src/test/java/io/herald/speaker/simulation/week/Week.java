@@ -17,6 +17,8 @@ public final class Week {
     RECREATE,
     SCALE,
     DELETE_POD,
+    VANISH,
+    SLOW_START,
     FAIL_PROBE,
     RESTART_CONTAINER,
     SWITCH_SELECTOR,
@@ -93,6 +95,8 @@ public final class Week {
       case RECREATE -> app.update(Strategy.RECREATE);
       case SCALE -> app.scale(cluster.random.nextInt(4));
       case DELETE_POD -> withAnyPod(app, app::delete);
+      case VANISH -> withAnyPod(app, app::vanish);
+      case SLOW_START -> app.updateToSlowVersion(cluster.any(List.of(Strategy.values())));
       case FAIL_PROBE -> withAnyPod(app, app::failProbe);
       case RESTART_CONTAINER -> withAnyPod(app, app::restart);
       case SWITCH_SELECTOR -> switchSelector(app);
