@@ -165,7 +165,8 @@ final class Eligibility {
    * <ul>
    *   <li>The last owner goes on answering while pods that it leads to may have connections.
    *       Readiness concerns only new connections, and open ones would stall once their clients'
-   *       ARP entries expire.
+   *       ARP entries expire. With policy Local, a former owner takes its place if only that one
+   *       has such pods.
    *   <li>Another node may announce the address if all pods are starting there. The address can
    *       then move before the first client arrives.
    * </ul>
@@ -176,10 +177,18 @@ final class Eligibility {
       return RankedNodes.NONE;
     }
     Claim takeover = takeovers.get(address);
-    String node =
+    String owner =
         takeover != null && takeover.epoch() > before.epoch()
             ? takeover.node()
             : before.lastOwner().get();
+    String node =
+        Stream.concat(Stream.of(owner), before.formerOwners().stream())
+            .filter(
+                candidate ->
+                    users.stream()
+                        .anyMatch(user -> hasUnreadyPodsBehind(candidate, user.service())))
+            .findFirst()
+            .orElse(owner);
     List<Requirements> requirements =
         users.stream()
             .filter(user -> before.services().contains(user.service().key()))
