@@ -47,7 +47,8 @@ final class NodeRulesAddressMapping {
       OtherPods others = served.otherPods().orElse(OtherPods.NONE);
       entry
           .setListsAllPods(served.otherPods().isPresent())
-          .addAllOtherPods(toProto(others.addresses()))
+          .addAllOtherReadyPods(toProto(others.ready()))
+          .addAllUnreadyPods(toProto(others.unready()))
           .addAllTerminatingPods(toProto(others.terminating()))
           .setUnprobed(!served.probed());
       builder.addEntries(entry);
@@ -100,7 +101,9 @@ final class NodeRulesAddressMapping {
         entry.getListsAllPods()
             ? Optional.of(
                 new OtherPods(
-                    fromProto(entry.getOtherPodsList()), fromProto(entry.getTerminatingPodsList())))
+                    fromProto(entry.getOtherReadyPodsList()),
+                    fromProto(entry.getUnreadyPodsList()),
+                    fromProto(entry.getTerminatingPodsList())))
             : Optional.empty(),
         !entry.getUnprobed());
   }

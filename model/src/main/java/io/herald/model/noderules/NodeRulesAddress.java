@@ -49,7 +49,8 @@ public record NodeRulesAddress(
   public Optional<Set<IpAddress>> allPods() {
     return otherPods.map(
         others -> {
-          Set<IpAddress> all = new HashSet<>(others.addresses());
+          Set<IpAddress> all = new HashSet<>(others.ready());
+          all.addAll(others.unready());
           ports.forEach(port -> port.pods().forEach(pod -> all.add(pod.address())));
           return all;
         });
@@ -60,17 +61,32 @@ public record NodeRulesAddress(
   }
 
   /**
-   * The pods that are not ready, and all pods of Services with {@code externalTrafficPolicy:
-   * Local}. Release 0.7.0 lists neither the latter, nor which pods are terminating.
-   *
-   * @param terminating those of the addresses whose pods are terminating
+   * Returns whether the pod is neither ready nor terminating. Such a pod may be starting or failing
+   * its readiness probe. It may also have completed, because Kubernetes can go on listing it.
    */
-  public record OtherPods(Set<IpAddress> addresses, Set<IpAddress> terminating) {
-    public static final OtherPods NONE = new OtherPods(Set.of(), Set.of());
+  public boolean isFailing(IpAddress pod) {
+    return otherPods.isPresent() && otherPods.get().unready().contains(pod) && !isTerminating(pod);
+  }
+
+  /**
+   * The pods that the ports do not list. Release 0.7.0 knows only the unready pods of Services with
+   * {@code externalTrafficPolicy: Cluster}.
+   *
+   * @param ready the ready pods, such as those of a Service with policy {@code Local}
+   * @param terminating those of the other two sets that are terminating
+   */
+  public record OtherPods(
+      Set<IpAddress> ready, Set<IpAddress> unready, Set<IpAddress> terminating) {
+    public static final OtherPods NONE = new OtherPods(Set.of(), Set.of(), Set.of());
 
     public OtherPods {
-      addresses = Set.copyOf(addresses);
+      ready = Set.copyOf(ready);
+      unready = Set.copyOf(unready);
       terminating = Set.copyOf(terminating);
+    }
+
+    public int size() {
+      return ready.size() + unready.size() + terminating.size();
     }
   }
 

@@ -30,6 +30,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -108,25 +110,38 @@ public final class NodeRulesAddressTable {
         holdingServices.getOrDefault(address, List.of()).stream()
             .map(service -> snapshot.endpointsOf(service.key()))
             .toList();
-    Set<IpAddress> others = new HashSet<>();
-    for (Endpoints ofService : endpoints) {
-      Stream.concat(
-              ofService.unreadyPods().stream(),
-              ofService.readyPods().stream().flatMap(ReadyPods::pods).map(ReadyPods.Pod::address))
-          .filter(pod -> pod.family() == address.family() && !inPorts.contains(pod))
-          .limit(MAX_PER_SERVICE + 1)
-          .forEach(others::add);
-      if (others.size() > MAX_PER_SERVICE) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(
-        new OtherPods(
-            others,
-            endpoints.stream()
-                .flatMap(ofService -> ofService.terminatingPods().stream())
-                .filter(others::contains)
-                .collect(Collectors.toSet())));
+    Predicate<IpAddress> isOther =
+        pod -> pod.family() == address.family() && !inPorts.contains(pod);
+    Set<IpAddress> ready =
+        pods(
+            endpoints,
+            of -> of.readyPods().stream().flatMap(ReadyPods::pods).map(ReadyPods.Pod::address),
+            isOther);
+    Set<IpAddress> unready =
+        pods(
+            endpoints,
+            of -> of.unreadyPods().stream(),
+            isOther.and(Predicate.not(ready::contains)));
+    return ready.size() + unready.size() > MAX_PER_SERVICE
+        ? Optional.empty()
+        : Optional.of(
+            new OtherPods(
+                ready, unready, pods(endpoints, of -> of.terminatingPods().stream(), isOther)));
+  }
+
+  /**
+   * Returns the matching pods of some Services, but at most one more than {@link #MAX_PER_SERVICE}.
+   */
+  private static Set<IpAddress> pods(
+      List<Endpoints> endpoints,
+      Function<Endpoints, Stream<IpAddress>> pods,
+      Predicate<IpAddress> wanted) {
+    return endpoints.stream()
+        .flatMap(pods)
+        .filter(wanted)
+        .distinct()
+        .limit(MAX_PER_SERVICE + 1)
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -179,9 +194,7 @@ public final class NodeRulesAddressTable {
               pingSources(address, services),
               ports,
               snapshot.configuration().flatMap(configuration -> configuration.gatewayOf(address)),
-              others.filter(
-                  pods ->
-                      reserve(used, address, pods.addresses().size() + pods.terminating().size())),
+              others.filter(pods -> reserve(used, address, pods.size())),
               holdingServices.getOrDefault(address, List.of()).stream()
                   .allMatch(service -> service.exposure().probed())));
     }

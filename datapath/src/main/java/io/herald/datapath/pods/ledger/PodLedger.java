@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
  * {@link Treatment} of each. A pod gets a {@link PodRecord} when it stops being ready, when it
  * leaves its Service, or when its node falls silent. Other pods need none.
  *
- * <p>A {@link Sweep} finds the connections that this node has to pods that have left, including
- * those that left before the speaker started. Such a pod is then checked until it has ended or has
- * no connections. Not thread-safe; times are those of {@link System#nanoTime}.
+ * <p>A {@link Sweep} finds the connections that this node has to the pods that may have ended.
+ * Those are the pods that have left, even before the speaker started, and those that are
+ * {@linkplain NodeRulesAddress#isFailing failing}. Such a pod is then checked until it has ended or
+ * has no connections. Not thread-safe; times are those of {@link System#nanoTime}.
  */
 public final class PodLedger {
 
@@ -172,6 +173,9 @@ public final class PodLedger {
                   .map(all -> all.contains(ip) ? Listing.NOT_READY : Listing.LEFT)
                   .orElse(Listing.UNKNOWN);
       pod.probed = after.probed();
+      if (listing != Listing.LEFT && !mayHaveCompleted(after, ip)) {
+        pod.forgetConnections();
+      }
       // Drop the record if its IP address may now belong to another pod.
       if ((pod.listing == Listing.LEFT && listing != Listing.LEFT)
           || (listing == Listing.READY && !ready.get(ip).node().equals(pod.node))) {
@@ -188,9 +192,18 @@ public final class PodLedger {
         pod.changedAt = now;
       }
     }
+    if (before.allPods().orElse(Set.of()).stream()
+        .anyMatch(pod -> mayHaveCompleted(after, pod) && !before.isFailing(pod))) {
+      schedule.recordDeparture(address, false, now);
+    }
     if (before.ports().isEmpty() && !after.ports().isEmpty()) {
       schedule.recordFirstReadyPod(now);
     }
+  }
+
+  /** Returns whether a listed pod may have ended, and probes are allowed to find that out. */
+  private static boolean mayHaveCompleted(NodeRulesAddress entry, IpAddress pod) {
+    return entry.probed() && entry.isFailing(pod);
   }
 
   /** Gives the matching ready pods of an entry a record, unless they have one. */
@@ -217,22 +230,24 @@ public final class PodLedger {
    * against a pod that is {@linkplain #isExcused excused}.
    */
   private void applyOutages(IpAddress address, PodRecord pod, long now) {
-    if (pod.listing != Listing.LEFT) {
-      pod.changedAt = outages.isSilent(pod.node) ? now : pod.changedAt;
-    } else if (isExcused(address, pod)) {
+    if (pod.listing != Listing.LEFT && outages.isSilent(pod.node)) {
+      pod.changedAt = now;
+    }
+    if (isExcused(address, pod)) {
       pod.clearEvidence();
     }
   }
 
   /**
    * Returns whether an outage explains why a pod does not answer. A pod on a silent node can count
-   * as ended only if its address has a ready pod, to which clients can reconnect. A pod that is
-   * exempt from probes is also excused just after its node has returned, because a connection stays
-   * stalled until its client retransmits.
+   * as ended only if it has left its Service, and if its clients have a ready pod to reconnect to.
+   * A pod that is exempt from probes is also excused just after its node has returned, because a
+   * connection stays stalled until its client retransmits.
    */
   private boolean isExcused(IpAddress address, PodRecord pod) {
     return outages.isBrieflySilent(pod.node, !pod.probed)
-        || (outages.isSilent(pod.node) && readyPorts(address).isEmpty());
+        || (outages.isSilent(pod.node)
+            && (pod.listing != Listing.LEFT || readyPorts(address).isEmpty()));
   }
 
   private void dropOldRecords(long now) {
@@ -377,9 +392,7 @@ public final class PodLedger {
         && now - pod.withdrawnAt.getAsLong() < PROXY_DELAY.toNanos();
   }
 
-  /**
-   * Returns the checks that are due, and records their time. Only pods that have left are checked.
-   */
+  /** Returns the checks that are due, and records their time. */
   public List<Check> startChecks(long now) {
     Map<ServicePod, PodRecord> due = new HashMap<>();
     records.forEach(
@@ -422,7 +435,7 @@ public final class PodLedger {
    */
   public void recordProbe(ServicePod key, ProbeReply reply, long now) {
     PodRecord pod = records.getOrDefault(key.address(), Map.of()).get(key.pod());
-    if (pod != null && pod.listing == Listing.LEFT) {
+    if (pod != null && !pod.connections.isEmpty()) {
       pod.recordProbe(reply != ProbeReply.NONE);
     }
     if (pod != null && reply == ProbeReply.ACCEPTED) {
@@ -433,7 +446,7 @@ public final class PodLedger {
   /** Records the conntrack entry of a connection that a {@link Check} has named. */
   public void recordConnection(Flow flow) {
     PodRecord pod = records.getOrDefault(flow.destination(), Map.of()).get(flow.pod());
-    if (pod != null && pod.listing == Listing.LEFT && flow.isStalled()) {
+    if (pod != null && !pod.connections.isEmpty() && flow.isStalled()) {
       pod.recordStall();
     }
   }
@@ -446,19 +459,23 @@ public final class PodLedger {
         .filter(address -> !entries.containsKey(address))
         .forEach(address -> listed.put(address, Set.of()));
     table.forEach(entry -> entry.allPods().ifPresent(pods -> listed.put(entry.address(), pods)));
-    return new Sweep(decisions.deletions(), listed);
+    Map<IpAddress, NodeRulesAddress> current = entries;
+    return new Sweep(
+        decisions.deletions(),
+        listed,
+        (address, pod) ->
+            current.containsKey(address) && mayHaveCompleted(current.get(address), pod));
   }
 
-  /** Records the connections to unlisted pods that a finished sweep has left in place. */
+  /** Records the connections that a finished sweep has collected. */
   public void recordSweep(Sweep sweep, long now) {
-    Map<ServicePod, List<Flow>> found = sweep.connectionsToUnlistedPods();
+    Map<ServicePod, List<Flow>> found = sweep.collected();
     records.forEach(
         (address, pods) ->
             pods.forEach(
                 (ip, pod) -> {
                   if (!found.containsKey(new ServicePod(address, ip))) {
-                    pod.connections = List.of();
-                    pod.clearEvidence();
+                    pod.forgetConnections();
                   }
                 }));
     found.forEach((key, flows) -> recordConnections(key, flows, now));
@@ -466,15 +483,17 @@ public final class PodLedger {
 
   private void recordConnections(ServicePod key, List<Flow> flows, long now) {
     NodeRulesAddress entry = entries.get(key.address());
-    // Ignore a pod that the table has listed while the sweep was running.
-    if (entry != null && entry.allPods().map(all -> all.contains(key.pod())).orElse(true)) {
+    boolean left =
+        entry == null || entry.allPods().filter(all -> !all.contains(key.pod())).isPresent();
+    // Ignore a pod that has become ready or terminating while the sweep was running.
+    if (entry != null && !left && !mayHaveCompleted(entry, key.pod())) {
       return;
     }
     Map<IpAddress, PodRecord> pods = recordsOf(key.address());
     boolean probed =
         entry == null ? pods.values().stream().allMatch(pod -> pod.probed) : entry.probed();
     PodRecord pod = pods.computeIfAbsent(key.pod(), unused -> new PodRecord("", now));
-    pod.listing = Listing.LEFT;
+    pod.listing = left ? Listing.LEFT : Listing.NOT_READY;
     pod.probed = probed;
     pod.connections = flows;
     for (Flow flow : flows) {

@@ -19,6 +19,7 @@ final class PodRecord {
   /** How the allocator's table lists the pod. */
   enum Listing {
     READY,
+    /** The pod is listed, but not among the ready pods of a port. */
     NOT_READY,
     /** The pod is not ready, and the table does not list all pods of its address. */
     UNKNOWN,
@@ -49,7 +50,7 @@ final class PodRecord {
   /** True if the pod's node has fallen silent, so that it may have rebooted. */
   boolean interrupted;
 
-  /** Some of the established connections that this node has to a pod that has left. */
+  /** Some of the established connections that this node has to the pod, if it may have ended. */
   List<Flow> connections = List.of();
 
   OptionalLong checkedAt = OptionalLong.empty();
@@ -90,6 +91,12 @@ final class PodRecord {
     stalled = false;
   }
 
+  /** Stops checking the pod, until a sweep finds connections to it again. */
+  void forgetConnections() {
+    connections = List.of();
+    clearEvidence();
+  }
+
   /** Returns whether the pod has missed a probe, but not yet enough of them. */
   boolean isMissingProbes() {
     return missedProbes > 0 && missedProbes < REQUIRED_MISSES;
@@ -101,14 +108,17 @@ final class PodRecord {
   }
 
   /**
-   * Returns whether the pod has left its Service and has stopped. Two signs must agree, because
-   * each can mislead. A terminating pod can be relabelled or deleted by force, and still send data.
-   * A silent node may only have been paused. A NetworkPolicy can drop the probes of a relabelled
-   * pod whose connections work. If the pod may not be probed, a stalled connection decides alone.
+   * Returns whether the pod has stopped. Two signs must agree, because each can mislead. A
+   * terminating pod can be relabelled or deleted by force, and still send data. A silent node may
+   * only have been paused. A NetworkPolicy can drop the probes of a relabelled pod whose
+   * connections work.
+   *
+   * <p>A pod that is still listed needs a stalled connection as the second sign. For a pod that has
+   * left and may not be probed, a stalled connection decides alone.
    */
   boolean hasEnded() {
     if (listing != Listing.LEFT) {
-      return false;
+      return missedProbes >= REQUIRED_MISSES && stalled;
     }
     return probed
         ? missedProbes >= REQUIRED_MISSES && (terminating || interrupted || stalled)

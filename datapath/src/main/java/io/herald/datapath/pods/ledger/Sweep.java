@@ -11,10 +11,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * One pass over the whole conntrack table. It selects the entries to delete, and collects the
- * connections to pods that the allocator's table does not list.
+ * connections to pods that may have ended.
  *
  * <p>Besides the {@link Deletion}s, it deletes every unanswered TCP entry that leads to no listed
  * pod. A node that has rebooted creates such an entry if a retransmission arrives before kube-proxy
@@ -25,8 +26,8 @@ import java.util.Set;
 public final class Sweep {
 
   /**
-   * The most unlisted pods whose connections are collected. As many again are collected if they
-   * have a stalled connection, so that running pods cannot hide one that has ended.
+   * The most pods whose connections are collected. As many again are collected if they have a
+   * stalled connection, so that running pods cannot hide one that has ended.
    */
   static final int MAX_PODS = 1024;
 
@@ -38,6 +39,7 @@ public final class Sweep {
 
   private final Set<Deletion> deletions;
   private final Map<IpAddress, Set<IpAddress>> listedPods;
+  private final BiPredicate<IpAddress, IpAddress> mayHaveCompleted;
   private final Map<ServicePod, List<Flow>> found = new HashMap<>();
   private final Set<IpAddress> addressesInUse = new HashSet<>();
   private int unlistedDeleted;
@@ -46,8 +48,14 @@ public final class Sweep {
    * Creates a sweep that has seen no entry yet.
    *
    * @param listedPods the pods of each address for which the table lists them all
+   * @param mayHaveCompleted takes an address and a listed pod, and returns whether the pod may have
+   *     ended
    */
-  Sweep(Set<Deletion> deletions, Map<IpAddress, Set<IpAddress>> listedPods) {
+  Sweep(
+      Set<Deletion> deletions,
+      Map<IpAddress, Set<IpAddress>> listedPods,
+      BiPredicate<IpAddress, IpAddress> mayHaveCompleted) {
+    this.mayHaveCompleted = mayHaveCompleted;
     this.deletions = deletions;
     this.listedPods = listedPods;
   }
@@ -66,7 +74,9 @@ public final class Sweep {
     if (listed != null && flow.isEstablished()) {
       addressesInUse.add(flow.destination());
       // An entry that is not translated belongs to a server on the node's own address.
-      if (unlisted && !flow.pod().equals(flow.destination())) {
+      if (unlisted
+          ? !flow.pod().equals(flow.destination())
+          : mayHaveCompleted.test(flow.destination(), flow.pod())) {
         collect(flow);
       }
     }
@@ -100,7 +110,7 @@ public final class Sweep {
     return deletions;
   }
 
-  Map<ServicePod, List<Flow>> connectionsToUnlistedPods() {
+  Map<ServicePod, List<Flow>> collected() {
     return found;
   }
 

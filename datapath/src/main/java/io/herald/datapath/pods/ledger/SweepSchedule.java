@@ -73,7 +73,7 @@ public final class SweepSchedule {
   }
 
   /**
-   * Records that a pod has left an address.
+   * Records that a pod has left an address, or has stopped being ready without terminating.
    *
    * @param interrupted whether the pod's node has been silent. Clients then retransmit to other
    *     nodes, which creates conntrack entries without a SYN
@@ -139,7 +139,7 @@ public final class SweepSchedule {
    * because a slow kube-proxy can send their next packets to the old pod again.
    */
   public void recordSuccess(Sweep sweep, long now) {
-    if (pausedUntil.isEmpty() || !sweep.connectionsToUnlistedPods().isEmpty()) {
+    if (pausedUntil.isEmpty() || !sweep.collected().isEmpty()) {
       request(now + MAX_DELAY.toNanos());
     }
     repetitionDelay = sweep.hasResetUnlistedPods() ? MIN_PAUSE.toNanos() : repetitionDelay;

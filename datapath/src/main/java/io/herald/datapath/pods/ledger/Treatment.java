@@ -36,7 +36,7 @@ enum Treatment {
     UNRESPONSIVE,
     /** The pod is still in its Service, but has been out of reach since its node fell silent. */
     UNREACHABLE,
-    /** The pod has left its Service and has stopped; see {@link PodRecord#hasEnded}. */
+    /** The pod has stopped; see {@link PodRecord#hasEnded}. */
     ENDED
   }
 

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code +N} lets N seconds pass.
- *   <li>{@code ready=}, {@code unready=}, {@code terminating=} and {@code unresponsive=} take pods.
+ *   <li>{@code ready=}, {@code local=} (ready with policy Local), {@code unready=}, {@code
+ *       terminating=} and {@code unresponsive=} take pods.
  *   <li>{@code mute=} takes the pods that miss probes, and {@code stalled=} those whose clients
  *       wait.
  *   <li>{@code dead=}, {@code down=} and {@code awaited=} take nodes.
@@ -188,7 +189,9 @@ final class LedgerScenario {
             Optional.empty(),
             kind.equals("partial")
                 ? Optional.empty()
-                : Optional.of(new OtherPods(others, Set.copyOf(pods("terminating")))),
+                : Optional.of(
+                    new OtherPods(
+                        Set.copyOf(pods("local")), others, Set.copyOf(pods("terminating")))),
             !kind.equals("unprobed"));
     return kind.equals("absent") ? List.of() : List.of(entry);
   }

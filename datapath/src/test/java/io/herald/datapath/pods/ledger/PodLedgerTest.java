@@ -30,7 +30,11 @@ class PodLedgerTest {
           the table drops its address  | ready= terminating=b1 +5 table=absent mute=b1 +2 ?entries=
           it runs on for a while       | ready=c2 terminating=b1 +5 terminating= +600 ?entries=b1 mute=b1 +2 ?entries=
           it is still listed           | ready=c2 terminating=b1 mute=b1 stalled=b1 +600 ?entries=b1
-          a pod completes              | ready=c2 mute=b1 +3600 ?entries=b1 stalled=b1 +1 ?entries=
+          a completed pod stays listed | ready=c2 unready=b1 mute=b1 +600 ?entries=b1 stalled=b1 +1 ?entries=
+          an unready pod answers       | ready=c2 unready=b1 stalled=b1 +600 ?entries=b1
+          it is ready again            | ready=c2 unready=b1 mute=b1 +9 ready=b1,c2 unready= stalled=b1 +60 ?entries=b1
+          its node is paused           | down=b mute=b1 stalled=b1 +50 ready=c2 unready=b1 +600 down= mute= +60 ?entries=b1
+          a pod is deleted by force    | ready=c2 mute=b1 +3600 ?entries=b1 stalled=b1 +1 ?entries=
           a pod is relabelled          | ready=c2 +3600 stalled=b1 +10 ?entries=b1
           then its node is silent      | ready=c2 +5 dead=b mute=b1 stalled=b1 +19 dead= mute= +600 ?entries=b1
           its node was silent before   | dead=b mute=b1 +2 dead= mute= +1 ready=c2 +600 ?entries=b1
@@ -59,8 +63,9 @@ class PodLedgerTest {
       delimiter = '|',
       textBlock =
           """
-          policy Local                | unready=a1 +70 connect=a1 unready=b2 terminating=a1 +3 terminating= mute=a1 +2 ?entries=
-          another node is off for long | dead=c unready=a1 +70 connect=a1 unready=b2 mute=a1 stalled=a1 +2 ?entries=
+          policy Local                | local=a1 +70 connect=a1 local=b2 terminating=a1 +3 terminating= mute=a1 +2 ?entries=
+          ... and the pod completes   | local=a1 +70 connect=a1 local=b2 unready=a1 mute=a1 stalled=a1 +2 ?entries=
+          another node is off for long | dead=c local=a1 +70 connect=a1 local=b2 mute=a1 stalled=a1 +2 ?entries=
           the pod left before the start | inside=b1 ready=c2 mute=b1 +30 ?entries=b1 stalled=b1 +1 ?entries=
           ... and some node is silent | inside=b1 ready=c2 dead=b mute=b1 stalled=b1 +10 ?entries=b1
           a client inside the cluster | ready=b1 +200 inside=b1 ready=c2 terminating=b1 +1 terminating= mute=b1 +63 ?entries=
@@ -123,6 +128,7 @@ class PodLedgerTest {
           """
           a pod vanishes     | ready=c2 terminating=b1 +1 terminating= +600 ?entries=b1 stalled=b1 +1 ?entries=
           its node is paused | ready=c2 +1 dead=b stalled=b1 +4 dead= +4 stalled= +600 ?entries=b1
+          a pod is not ready | ready=c2 unready=b1 stalled=b1 +600 ?entries=b1
           the only pod waits | dead=b +60 ?held=yes
           """)
   void exemptService_getsNoProbes(String what, String script) {
@@ -171,14 +177,15 @@ class PodLedgerTest {
     schedule.recordStart(0);
 
     schedule.repeatDeletions();
-    schedule.recordSuccess(new Sweep(Set.of(), Map.of()), 1);
+    schedule.recordSuccess(new Sweep(Set.of(), Map.of(), (address, pod) -> false), 1);
 
     assertThat(schedule.dueIn(Set.of(), 1)).isZero();
   }
 
   @Test
   void sweep_keepsABoundedSample_thatIncludesAStalledConnection() {
-    var sweep = new Sweep(Set.of(), Map.of(LedgerScenario.ADDRESS, Set.of()));
+    var sweep =
+        new Sweep(Set.of(), Map.of(LedgerScenario.ADDRESS, Set.of()), (address, pod) -> false);
     var first = new IpAddress(IpFamily.IPV4, 0, 0);
 
     for (int i = 0; i < 200_000; i++) {
@@ -187,8 +194,8 @@ class PodLedgerTest {
     }
     sweep.visit(LedgerScenario.flow(Flow.TCP, first, true, Flow.TcpState.STALLED));
 
-    assertThat(sweep.connectionsToUnlistedPods()).hasSize(Sweep.MAX_PODS);
-    assertThat(sweep.connectionsToUnlistedPods().get(new ServicePod(LedgerScenario.ADDRESS, first)))
+    assertThat(sweep.collected()).hasSize(Sweep.MAX_PODS);
+    assertThat(sweep.collected().get(new ServicePod(LedgerScenario.ADDRESS, first)))
         .hasSize(Sweep.MAX_CONNECTIONS_PER_POD)
         .anyMatch(Flow::isStalled);
   }
