@@ -56,9 +56,18 @@ final class VirtualMachine {
     return launcher;
   }
 
-  /** Moves the guest to a launcher that has been {@linkplain #prepare prepared}. */
+  /**
+   * Moves the guest to a launcher that has been {@linkplain #prepare prepared}. The guest first
+   * finishes its replies, because a client that waits for a lost one would never send again.
+   */
   void migrate(RunningPod next) {
-    launcher.run("ip link set tap0 netns " + next.process().pid());
+    launcher.run(
+        """
+        nft insert rule inet guest restrict oifname tap0 drop
+        sleep 0.3
+        ip link set tap0 netns %d
+        """
+            .formatted(next.process().pid()));
     plug(next);
     launcher = next;
   }
