@@ -72,7 +72,7 @@ rbac:
   create: true
 
 # Creates the pool "dhcp", which leases an address for each Service from the network's DHCP server.
-# Install with --wait, so that the CRD is ready in time. The chart never changes, deletes or restores that pool.
+# Install with --wait, so that the CRD is ready in time. The chart never deletes that pool, and Helm never changes or restores it.
 dhcp:
   enabled: false
 

@@ -1,6 +1,6 @@
 # These objects have only names, which is enough to delete them. The admission policy herald-dead-endpoints is not listed,
-# because kubectl would fail on its kind before Kubernetes 1.30. That policy has no effect without the ClusterRoleBinding of
-# the same name, which is deleted first.
+# because kubectl would fail on its kind before Kubernetes 1.30. That policy has no effect without the permission that it
+# restricts, which is deleted first. The chart names that permission herald-mark-pods.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -10,6 +10,16 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: herald-dead-endpoints
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: herald-mark-pods
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: herald-mark-pods
 ---
 apiVersion: apps/v1
 kind: DaemonSet

@@ -1,55 +1,51 @@
 {{- /*
-Renders the permission to mark pods on dead nodes as not ready, and the admission policy that restricts it. The permission
-must never exist without the policy. So the policy, which has no effect alone, is annotated to be kept, and the
-ClusterRoleBinding is a hook, which is applied after all other objects.
+Renders the permission to mark pods on dead nodes as not ready, and the admission policy that restricts it. All are ordinary
+objects, so that Flux and Argo CD repair and prune them. The policy is annotated to be kept, so the permission never outlives
+it. Argo CD creates the policy first, because of its sync wave.
 
-An object that a hook has created can be deleted only by Helm itself, through a second hook of the same name. Tools that use
-"helm template" reject such duplicates and never prune hooks. For those tools the ClusterRole is an ordinary object, so they
-revoke the permission by pruning it.
+Helm creates the policy a moment after the permission. That is safe unless speakers already run, so in that case a missing
+policy is a hook, which Helm applies first. The hook has Helm's ownership metadata, so that the next upgrade adopts it.
 */ -}}
-{{- $rbac := "rbac.authorization.k8s.io/v1" }}
-{{- $both := list "ClusterRole" "ClusterRoleBinding" }}
-{{- $account := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "herald.account" .) }}
 {{- if include "herald.withdraws" . }}
+{{- $account := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "herald.account" .) }}
+{{- $speakers := lookup "apps/v1" "DaemonSet" .Release.Namespace "speaker" }}
 {{- range splitList "\n---\n" (.Files.Get "objects/dead-endpoints-policy.yaml") }}
 {{- $object := . | replace "system:serviceaccount:herald-system:speaker" $account | fromYaml }}
 {{- $_ := set $object.metadata.annotations "helm.sh/resource-policy" "keep" }}
+{{- if and $speakers (not (lookup $object.apiVersion $object.kind "" $object.metadata.name)) }}
+{{- $_ := set $object.metadata.annotations "helm.sh/hook" "pre-install,pre-upgrade" }}
+{{- $_ := set $object.metadata.annotations "meta.helm.sh/release-name" $.Release.Name }}
+{{- $_ := set $object.metadata.annotations "meta.helm.sh/release-namespace" $.Release.Namespace }}
+{{- $_ := set $object.metadata.labels "app.kubernetes.io/managed-by" "Helm" }}
+{{- end }}
 ---
 {{ toYaml $object }}
 {{- end }}
 {{- if .Values.rbac.create }}
-{{- /*
-Detect whether Helm is connected to a cluster. lookup finds nothing in "helm template" and "helm upgrade --dry-run". An
-upgrade keeps the ClusterRole a hook even then, because the dry run would refuse to adopt a hook's object.
-*/}}
-{{- $connected := lookup $rbac "ClusterRole" "" "cluster-admin" }}
-{{- $hooks := ternary $both (list "ClusterRoleBinding") (or (not (empty $connected)) .Release.IsUpgrade) }}
-{{- include "herald.permission" (list . $hooks "post-install,post-upgrade,post-rollback" "before-hook-creation") }}
-{{- if $connected }}
-{{- include "herald.permission" (list . $both "pre-delete" "before-hook-creation,hook-succeeded") }}
+{{- /* The permission has its own name in the chart, because Helm refuses to adopt the objects that the hooks below remove. */}}
+{{- range .Files.Get "objects/dead-endpoints-right.yaml" | replace "name: herald-dead-endpoints" "name: herald-mark-pods" | splitList "\n---\n" }}
+{{- $object := fromYaml . }}
+{{- range $object.subjects }}
+{{- $_ := set . "namespace" $.Release.Namespace }}
+{{- $_ := set . "name" (include "herald.account" $) }}
+{{- end }}
+---
+{{ toYaml $object }}
 {{- end }}
 {{- end }}
-{{- else if lookup $rbac "ClusterRoleBinding" "" "herald-dead-endpoints" }}
-{{- include "herald.permission" (list . $both "post-upgrade" "before-hook-creation,hook-succeeded") }}
 {{- end }}
 
 {{- /*
-Renders the ClusterRole and its binding. The argument is a list: the root context, the kinds to render as hooks, the hooks'
-events, and their delete policy.
+Removes the permission herald-dead-endpoints, which the plain manifests and the hooks of charts up to 0.7.0 create. It belongs
+to no release, so Helm can delete it only through a hook of the same name. These hooks grant nothing.
 */ -}}
-{{- define "herald.permission" }}
-{{- $root := index . 0 }}
-{{- $hooks := index . 1 }}
-{{- $annotations := dict "helm.sh/hook" (index . 2) "helm.sh/hook-delete-policy" (index . 3) }}
-{{- range splitList "\n---\n" ($root.Files.Get "objects/dead-endpoints-right.yaml") }}
-{{- $object := fromYaml . }}
-{{- if has $object.kind $hooks }}
-{{- $_ := set $object.metadata "annotations" $annotations }}
-{{- end }}
-{{- range $object.subjects }}
-{{- $_ := set . "namespace" $root.Release.Namespace }}
-{{- $_ := set . "name" (include "herald.account" $root) }}
-{{- end }}
+{{- if and .Values.rbac.create (include "herald.hasPolicies" .) }}
+{{- range splitList "\n---\n" (.Files.Get "objects/dead-endpoints-right.yaml") }}
+{{- $object := omit (fromYaml .) "rules" "subjects" }}
+{{- $_ := set $object.metadata "annotations" (dict
+  "helm.sh/hook" "pre-install,pre-upgrade,pre-rollback"
+  "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+  "argocd.argoproj.io/hook" "Skip") }}
 ---
 {{ toYaml $object }}
 {{- end }}

@@ -10,6 +10,7 @@ metadata:
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     kustomize.toolkit.fluxcd.io/prune: disabled
+    argocd.argoproj.io/sync-wave: "-2"
   labels:
     app.kubernetes.io/name: herald
 spec:
@@ -78,6 +79,7 @@ metadata:
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     kustomize.toolkit.fluxcd.io/prune: disabled
+    argocd.argoproj.io/sync-wave: "-2"
   labels:
     app.kubernetes.io/name: herald
 spec:
