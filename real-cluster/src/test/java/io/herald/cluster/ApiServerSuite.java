@@ -11,6 +11,7 @@ import org.junit.platform.suite.api.Suite;
 @SelectClasses({
   InstallIT.class,
   ChartDhcpIT.class,
+  ChartLifecycleIT.class,
   OlderKubernetesIT.class,
   ApiServerAddressIT.class,
   ManualYamlIT.class,

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -141,31 +142,70 @@ final class ChartTest {
   }
 
   private static boolean isAboutDeadEndpoints(JsonNode object) {
-    return object.at("/metadata/name").asText().equals("herald-dead-endpoints");
+    return Set.of("herald-dead-endpoints", "herald-mark-pods")
+        .contains(object.at("/metadata/name").asText());
+  }
+
+  private static String annotation(JsonNode object, String name) {
+    return object.at("/metadata/annotations").path(name).asText("-");
   }
 
   /**
-   * A tool that applies the output in order creates the binding last. A tool that prunes deletes
-   * the role, which is not a hook, and keeps the policy. ChartIT covers Helm's own life cycle.
+   * Flux refuses an object that is rendered twice. Argo CD applies no revert while a later hook or
+   * sync wave waits for the speakers. ChartLifecycleIT covers a Helm that is connected.
    */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--is-upgrade", "--set dhcp.enabled=true,speaker.frr.enabled=true"})
+  void objects_areRenderedOnce_andNoneWaitsForTheDaemonSet(String options) {
+    var objects = objects(options);
+
+    assertThat(objects)
+        .extracting(object -> Json.text(object, "kind") + object.at("/metadata/name"))
+        .doesNotHaveDuplicates();
+    for (var object : objects) {
+      assertThat(annotation(object, "argocd.argoproj.io/sync-wave")).startsWith("-");
+      if (!annotation(object, "helm.sh/hook").equals("-")) {
+        assertThat(annotation(object, "argocd.argoproj.io/hook")).isIn("Skip", "Sync");
+      }
+    }
+  }
+
+  /** Argo CD passes the cluster's API versions, and would replace a hook at each sync. */
+  @Test
+  void dhcpPool_onceItsCrdExists_isAnOrdinaryObjectThatIsNeverPruned() {
+    var pool =
+        find(
+            objects("--set dhcp.enabled=true -a metallb.io/v1beta1/IPAddressPool"),
+            "IPAddressPool");
+
+    assertThat(pool.at("/metadata/annotations").toString())
+        .doesNotContain("hook")
+        .contains("Prune=false,Delete=false");
+  }
+
+  /** A tool that prunes deletes the permission, and keeps the policy. */
   @Test
   void deadEndpoints_rendered_neverLeaveThePermissionWithoutThePolicy() {
-    var objects =
+    var byHook =
         objects("--kube-version 1.30.0 -n other --set speaker.serviceAccount.name=mine").stream()
             .filter(ChartTest::isAboutDeadEndpoints)
-            .toList();
+            .collect(
+                Collectors.partitioningBy(
+                    object -> !annotation(object, "helm.sh/hook").equals("-")));
+    var objects = byHook.get(false);
     assertThat(objects)
         .extracting(
             object ->
                 Json.text(object, "kind")
                     + " "
-                    + object.at("/metadata/annotations/helm.sh~1hook").asText("-"))
-        .containsExactly(
-            "ClusterRole -",
-            "ValidatingAdmissionPolicy -",
-            "ValidatingAdmissionPolicyBinding -",
-            "ClusterRoleBinding post-install,post-upgrade,post-rollback");
-    assertThat(find(objects, "ClusterRole").at("/metadata/annotations")).isEmpty();
+                    + annotation(object, "argocd.argoproj.io/sync-wave"))
+        .containsExactlyInAnyOrder(
+            "ValidatingAdmissionPolicy -2",
+            "ValidatingAdmissionPolicyBinding -2",
+            "ClusterRole -1",
+            "ClusterRoleBinding -1");
+    assertThat(byHook.get(true)).noneMatch(hook -> hook.has("rules") || hook.has("subjects"));
+    assertThat(find(objects, "ClusterRole").at("/metadata/annotations")).hasSize(1);
     for (var kind : List.of("ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding")) {
       assertThat(find(objects, kind).at("/metadata/annotations").toString())
           .contains(
@@ -197,7 +237,9 @@ final class ChartTest {
   @CsvSource({"--kube-version 1.29.4", "--set withdrawDeadEndpoints=false"})
   void deadEndpoints_disabledOrUnsupported_areOmittedWithTheSetting(String options) {
     var objects = objects(options);
-    assertThat(objects).noneMatch(ChartTest::isAboutDeadEndpoints);
+    assertThat(objects)
+        .filteredOn(object -> annotation(object, "helm.sh/hook").equals("-"))
+        .noneMatch(ChartTest::isAboutDeadEndpoints);
     assertThat(find(objects, "ConfigMap").at("/data").toString())
         .isEqualTo("{\"HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS\":\"false\"}");
   }

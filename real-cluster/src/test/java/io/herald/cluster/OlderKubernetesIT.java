@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @NeedsRoot
 class OlderKubernetesIT {
-  private static final String LEAST = "1.29.4";
+  static final String LEAST = "1.29.4";
   private static final String LEFT = "lab/src/test/resources/metallb/";
   private static final String WEBHOOK =
       "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingWebhookConfiguration";

@@ -126,9 +126,19 @@ final class ManifestsTest {
             });
   }
 
+  /** Argo CD would wait for the speakers before such an object, and apply no revert meanwhile. */
+  @Test
+  void syncWaves_putNothingAfterTheDaemonSet() {
+    assertThat(ManifestFiles.ofObjects().stream().flatMap(f -> ManifestFiles.documents(f).stream()))
+        .allMatch(
+            object ->
+                object.at("/metadata/annotations/argocd.argoproj.io~1sync-wave").asInt() <= 0);
+  }
+
   @Test
   void uninstall_listsEverythingExceptDefinitionsNamespaceAndPolicies() {
     assertThat(identities(List.of("uninstall/objects.yaml")))
+        .filteredOn(identity -> !identity.endsWith("/herald-mark-pods"))
         .containsExactlyInAnyOrderElementsOf(
             identities(
                 ManifestFiles.ofObjects().stream()
