@@ -3,11 +3,14 @@ package io.herald.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.FakeCluster.Answer;
+import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -170,17 +173,55 @@ class StoppedUpdateTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"undo, helm rollback lb", "uninstall, helm uninstall lb"})
-  void helmsRelease_isLeftToHelm(String command, String advice) throws IOException {
-    cluster.put(
-        "daemonsets/speaker",
-        "{metadata: {name: speaker, namespace: herald-system, annotations: {meta.helm.sh/release-name: lb}}}");
-    cluster.put("secrets/release", "{metadata: {name: release}}");
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          undo         | meta.helm.sh/release-name: lb       |                                      | 1 | helm rollback lb REVISION -n herald-system
+          uninstall    | meta.helm.sh/release-name: lb       |                                      | 1 | helm uninstall lb -n herald-system
+          undo --force | meta.helm.sh/release-name: lb       |                                      | 0 | Helm values
+          undo         | meta.helm.sh/release-name: lb       | helm.toolkit.fluxcd.io/name: lb      | 1 | Revert the commit
+          uninstall    | meta.helm.sh/release-name: lb       | helm.toolkit.fluxcd.io/name: lb      | 1 | Remove Herald from Git
+          undo         |                                     | kustomize.toolkit.fluxcd.io/name: lb | 0 | revert the commit
+          uninstall    |                                     | kustomize.toolkit.fluxcd.io/name: lb | 1 | label daemonset speaker kustomize.toolkit.fluxcd.io/name-
+          undo         | argocd.argoproj.io/tracking-id: lb  |                                      | 0 | revert the commit
+          uninstall    | argocd.argoproj.io/tracking-id: lb  |                                      | 1 | annotate daemonset speaker argocd.argoproj.io/tracking-id-
+          """)
+  void anotherToolsInstallation_isLeftToIt_unlessUndoIsHarmless(
+      String command,
+      @Nullable String annotation,
+      @Nullable String label,
+      int status,
+      String advice)
+      throws IOException {
+    manage(Objects.toString(annotation, ""), Objects.toString(label, ""));
 
-    assertThat(herald(command)).as(out).isEqualTo(1);
+    assertThat(herald(command)).as(out).isEqualTo(status);
 
     assertThat(out).contains(advice);
-    assertThat(cluster.get("configmaps/herald-settings").toString()).contains("warn");
+    assertThat(cluster.get("configmaps/herald-settings").toString())
+        .contains(status == 0 ? "debug" : "warn");
+  }
+
+  @Test
+  void doctor_withArgoCdAndTheChart_advisesAChangeInGit() throws IOException {
+    manage("argocd.argoproj.io/tracking-id: lb, herald.io/chart-dhcp: disabled", "");
+
+    Commands commands = new Commands(folder);
+    commands.herald("doctor", "-o", "json", cluster.option(folder));
+
+    assertThat(Tree.parse(commands.out()).objects("problems"))
+        .filteredOn(problem -> problem.text("code").equals("InvalidSetting"))
+        .isNotEmpty()
+        .allSatisfy(problem -> assertThat(problem.text("fix")).contains("Helm values in Git"));
+  }
+
+  private void manage(String annotations, String labels) throws IOException {
+    cluster.put(
+        "daemonsets/speaker",
+        "{metadata: {name: speaker, namespace: herald-system, annotations: {%s}, labels: {%s}}, spec: {template: {spec: {%s}}}}"
+            .formatted(annotations, labels, SPEC.formatted("bad")));
+    cluster.put("secrets/release", "{metadata: {name: release, namespace: herald-system}}");
   }
 
   @Test

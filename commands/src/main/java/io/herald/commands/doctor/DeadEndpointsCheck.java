@@ -48,6 +48,11 @@ public final class DeadEndpointsCheck {
     }
 
     private boolean mayPatch() {
+      return !patchBindings().isEmpty();
+    }
+
+    /** Returns the names of the bindings that let the speakers patch the status of pods. */
+    private List<String> patchBindings() {
       Set<String> able =
           roles.stream()
               .filter(
@@ -56,12 +61,15 @@ public final class DeadEndpointsCheck {
               .collect(Collectors.toSet());
       return roleBindings.stream()
           .filter(binding -> able.contains(binding.at("roleRef").text("name")))
-          .flatMap(binding -> binding.objects("subjects").stream())
-          .anyMatch(
-              subject ->
-                  subject.text("kind").equals("ServiceAccount")
-                      && subject.text("name").equals(account)
-                      && subject.text("namespace").equals(namespace));
+          .filter(binding -> binding.objects("subjects").stream().anyMatch(this::isSpeaker))
+          .map(binding -> binding.at("metadata").text("name"))
+          .toList();
+    }
+
+    private boolean isSpeaker(Tree subject) {
+      return subject.text("kind").equals("ServiceAccount")
+          && subject.text("name").equals(account)
+          && subject.text("namespace").equals(namespace);
     }
 
     private static boolean allowsStatusPatch(Tree rule) {
@@ -87,8 +95,8 @@ public final class DeadEndpointsCheck {
     }
     return warning(
         UNRESTRICTED,
-        "kubectl delete clusterrolebinding %s, or whichever binding lets the speakers patch pods/status"
-            .formatted(POLICY));
+        "kubectl delete clusterrolebinding %s, or remove the speakers from its subjects if others need it"
+            .formatted(String.join(" ", permissions.patchBindings())));
   }
 
   /**

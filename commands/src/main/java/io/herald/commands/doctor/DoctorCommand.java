@@ -8,6 +8,7 @@ import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.ApiRecordsOutput;
+import io.herald.commands.report.FixAdvice;
 import io.herald.commands.report.NodeRulesNotes;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.ReturnPaths;
@@ -117,6 +118,9 @@ public final class DoctorCommand extends ClusterSubcommand {
     ApiServerAddressCheck.finding(kubeProxyConfig(client), speakers.plan())
         .ifPresent(findings::add);
     findings.sort(Comparator.comparing(Problem::severity));
+    FixAdvice advice = FixAdvice.read(client);
+    findings.replaceAll(advice::adapt);
+    notes.replaceAll(advice::adapt);
     ApiRecordsOutput apiRecords = ApiRecordsOutput.read(client, progress, statuses);
     if (findings.isEmpty() && output.isTable()) {
       printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");

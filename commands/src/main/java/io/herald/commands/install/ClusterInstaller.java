@@ -2,9 +2,9 @@ package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
 import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.InstallRecord;
 import io.herald.commands.client.PodCreationFailures;
 import io.herald.commands.doctor.CiliumPoolsCheck;
-import io.herald.commands.undo.InstallRecord;
 import io.herald.commands.undo.WorkingRevision;
 import io.herald.kubernetes.AllocatorAccess;
 import io.herald.kubernetes.access.AccessException;

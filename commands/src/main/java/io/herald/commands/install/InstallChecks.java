@@ -1,10 +1,10 @@
 package io.herald.commands.install;
 
+import io.herald.commands.client.InstallRecord;
 import io.herald.commands.doctor.DoctorChecks;
 import io.herald.commands.doctor.OtherLoadBalancersCheck;
 import io.herald.commands.doctor.UntoleratedTaints;
 import io.herald.commands.undo.DownNodes;
-import io.herald.commands.undo.InstallRecord;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.problem.Problem;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import io.herald.commands.check.CheckCommand;
 import io.herald.commands.cli.KubeconfigOptions;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.cli.Terminal;
-import io.herald.commands.client.HelmRelease;
 import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.ManagingTool;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
@@ -74,7 +74,7 @@ public final class InstallCommand extends Subcommand {
     }
     InstallFeatures features;
     try (HeraldClient client = HeraldClient.open(kubeconfig, Optional.of(facts.namespace()))) {
-      refuseHelm(client.cluster(), facts);
+      refuseOtherTools(client.cluster(), facts);
       ClusterInstaller begun =
           new ClusterInstaller(options, facts, source, kubectl, client, this::say);
       installer = begun;
@@ -123,12 +123,19 @@ public final class InstallCommand extends Subcommand {
     }
   }
 
-  private static void refuseHelm(ClusterAccess access, ClusterFacts facts) throws IOException {
-    Optional<String> release = HelmRelease.of(access, facts.installed().orElse(Tree.EMPTY));
-    if (release.isPresent()) {
+  /**
+   * Refuses an installation that another tool manages. The option --force does not override Helm,
+   * whose records would no longer match the objects.
+   */
+  private void refuseOtherTools(ClusterAccess access, ClusterFacts facts) throws IOException {
+    Tree daemonSet = facts.installed().orElse(Tree.EMPTY);
+    ManagingTool tool = ManagingTool.of(access, daemonSet);
+    if (tool.usesHelm() || (tool.usesGit() && (options.check || !options.force))) {
       throw new InstallException(
-          "DaemonSet %s/speaker belongs to the Helm release %s; use helm upgrade (docs/upgrade.md)"
-              .formatted(facts.namespace(), release.get()));
+          tool.refusal(
+              daemonSet,
+              "Use helm upgrade (docs/upgrade.md).",
+              "Commit the change to Git (docs/upgrade.md)."));
     }
   }
 

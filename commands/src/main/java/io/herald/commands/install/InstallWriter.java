@@ -1,7 +1,7 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
-import io.herald.commands.undo.InstallRecord;
+import io.herald.commands.client.InstallRecord;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
@@ -110,17 +110,23 @@ final class InstallWriter {
     }
   }
 
-  /** Deletes the permissions of BGP if the plan does not have them. */
+  /**
+   * Deletes the permissions of BGP if the plan does not have them, and the Helm chart's permission
+   * to mark pods, which the plan has under another name.
+   */
   void prune(InstallPlan plan, String namespace) throws AccessException {
     if (plan.features().frr() == InstallFeatures.Frr.NOWHERE) {
-      for (String kind : List.of("rolebinding", "role")) {
-        String path =
-            "/apis/rbac.authorization.k8s.io/v1/namespaces/%s/%ss/%s"
-                .formatted(namespace, kind, BGP_ROLE);
-        if (cluster.find(path).isPresent()) {
-          cluster.delete(path);
-          print.accept(kind + ".rbac.authorization.k8s.io/" + BGP_ROLE + " deleted");
-        }
+      deletePermission("namespaces/" + namespace + "/", "role", BGP_ROLE);
+    }
+    deletePermission("", "clusterrole", "herald-mark-pods");
+  }
+
+  private void deletePermission(String scope, String role, String name) throws AccessException {
+    for (String kind : List.of(role + "binding", role)) {
+      String path = "/apis/rbac.authorization.k8s.io/v1/%s%ss/%s".formatted(scope, kind, name);
+      if (cluster.find(path).isPresent()) {
+        cluster.delete(path);
+        print.accept(kind + ".rbac.authorization.k8s.io/" + name + " deleted");
       }
     }
   }

@@ -1,11 +1,9 @@
 package io.herald.commands.install;
 
+import io.herald.commands.cli.Version;
 import io.herald.model.runtime.RuntimeKind;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -32,12 +30,6 @@ record ManifestSource(
 
   /** The directory of the program's jar into which the build copies the manifests. */
   private static final String EMBEDDED = "manifests";
-
-  /**
-   * The file in which a release records the name of its image. It is beside the jar, or a resource
-   * of the native executable.
-   */
-  private static final String RELEASE_IMAGE = "image-name";
 
   /**
    * Chooses the clone that the options name, or else the manifests inside this program.
@@ -84,13 +76,7 @@ record ManifestSource(
   }
 
   private static String releaseImage() throws IOException {
-    String image;
-    try (InputStream embedded = ManifestSource.class.getResourceAsStream("/" + RELEASE_IMAGE)) {
-      image =
-          embedded == null
-              ? line(program().resolveSibling(RELEASE_IMAGE), 0)
-              : new String(embedded.readAllBytes(), StandardCharsets.UTF_8).strip();
-    }
+    String image = Version.releaseImage();
     if (image.isEmpty()) {
       throw new InstallException(
           InstallException.MISSING_INPUT,
@@ -108,8 +94,8 @@ record ManifestSource(
 
   /** Extracts the program's manifests into {@code folder}, and returns their directory. */
   static Path extract(Path folder) throws IOException {
-    if (RuntimeKind.current() == RuntimeKind.JVM && Files.isDirectory(program())) {
-      return program().resolve(EMBEDDED);
+    if (RuntimeKind.current() == RuntimeKind.JVM && Files.isDirectory(Version.program())) {
+      return Version.program().resolve(EMBEDDED);
     }
     try (FileSystem resources = openResources();
         Stream<Path> entries = Files.walk(resources.getPath("/" + EMBEDDED))) {
@@ -125,16 +111,6 @@ record ManifestSource(
   private static FileSystem openResources() throws IOException {
     return RuntimeKind.current() == RuntimeKind.NATIVE
         ? FileSystems.newFileSystem(URI.create("resource:/"), Map.of())
-        : FileSystems.newFileSystem(program());
-  }
-
-  /** Returns the program's jar, or the directory of its classes. */
-  private static Path program() throws IOException {
-    try {
-      return Path.of(
-          ManifestSource.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IOException("cannot find the program's jar", e);
-    }
+        : FileSystems.newFileSystem(Version.program());
   }
 }

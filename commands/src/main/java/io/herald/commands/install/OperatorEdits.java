@@ -2,8 +2,8 @@ package io.herald.commands.install;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.herald.commands.client.InstallRecord;
 import io.herald.commands.undo.FieldValues;
-import io.herald.commands.undo.InstallRecord;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import java.util.ArrayList;

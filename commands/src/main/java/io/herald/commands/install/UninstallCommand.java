@@ -3,8 +3,8 @@ package io.herald.commands.install;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
-import io.herald.commands.client.HelmRelease;
 import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.ManagingTool;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.speaker.status.SpeakerPod;
@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,7 +27,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       "0:removed, or there was nothing to remove",
-      "1:Helm manages Herald",
+      "1:Helm, Flux or Argo CD manages Herald",
       ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -51,11 +50,13 @@ public final class UninstallCommand extends ClusterSubcommand {
         cluster.list("/apis/apps/v1/daemonsets", Map.of("labelSelector", SpeakerPod.LABELS));
     for (Tree daemonSet : daemonSets) {
       Tree metadata = daemonSet.at("metadata");
-      Optional<String> release = HelmRelease.of(cluster, daemonSet);
-      if (release.isPresent()) {
+      ManagingTool tool = ManagingTool.of(cluster, daemonSet);
+      if (tool.usesHelm() || tool.usesGit()) {
         printLine(
-            "Helm manages Herald, so nothing was changed. Run \"helm uninstall %s -n %s\"."
-                .formatted(release.get(), metadata.text("namespace")));
+            tool.refusal(
+                daemonSet,
+                "Run \"helm uninstall %s -n %s\".".formatted(tool.name(), tool.namespace()),
+                "Remove Herald from Git, and let that tool prune its objects."));
         return PROBLEMS;
       }
       // Deleting the ClusterRoles would take the permissions from speakers that go on running.

@@ -9,6 +9,7 @@ import io.herald.commands.client.HeraldClient;
 import io.herald.commands.move.Rebalancer;
 import io.herald.commands.report.ApiRecordsOutput;
 import io.herald.commands.report.DynamicPoolRows;
+import io.herald.commands.report.FixAdvice;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.StrictOption;
 import io.herald.model.plan.Plan;
@@ -61,6 +62,9 @@ public final class StatusCommand extends ClusterSubcommand {
     Optional<String> update =
         new SpeakerUpdate(speakers).note().filter(unused -> problems.isEmpty());
     problems.addAll(ClusterProblems.of(speakers));
+    if (!problems.isEmpty()) {
+      problems.replaceAll(FixAdvice.read(client)::adapt);
+    }
     List<String> notes = new ArrayList<>(cordonNotes(speakers));
     update.or(() -> rebalanceHint(client, progress, speakers)).ifPresent(notes::add);
     List<Map<String, Object>> nodes =

@@ -3,8 +3,8 @@ package io.herald.commands.undo;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
-import io.herald.commands.client.HelmRelease;
 import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.ManagingTool;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       "0:undone, or there was nothing to undo",
-      "1:no speaker is ready, or Helm manages Herald",
+      "1:no speaker is ready, or Helm or a HelmRelease of Flux manages Herald",
       ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -30,7 +30,9 @@ public final class UndoCommand extends ClusterSubcommand {
   @Option(names = "--dry-run", description = "Print the changes without making them.")
   private boolean dryRun;
 
-  @Option(names = "--force", description = "Undo the update even if Helm manages Herald.")
+  @Option(
+      names = "--force",
+      description = "Undo the update even if Helm or a HelmRelease of Flux manages Herald.")
   private boolean force;
 
   @Override
@@ -49,12 +51,14 @@ public final class UndoCommand extends ClusterSubcommand {
           "There is nothing to undo: no update is in progress, and every speaker on a ready node is ready.");
       return SUCCESS;
     }
-    Optional<String> release =
-        force ? Optional.empty() : HelmRelease.of(client.cluster(), daemonSet);
-    if (release.isPresent()) {
+    ManagingTool tool = ManagingTool.of(client.cluster(), daemonSet);
+    if (tool.usesHelm() && !force) {
       printLine(
-          "Helm manages Herald, so nothing was changed. Choose the last good revision from \"helm history %1$s -n %2$s\", and run \"helm rollback %1$s REVISION -n %2$s\"."
-              .formatted(release.get(), namespace));
+          tool.refusal(
+              daemonSet,
+              "Choose the last good revision from \"helm history %1$s -n %2$s\", and run \"helm rollback %1$s REVISION -n %2$s\"."
+                  .formatted(tool.name(), tool.namespace()),
+              "Revert the commit in Git."));
       printLine(
           "With --force this command undoes the update, but Helm 4 then needs --force-conflicts for the next upgrade.");
       return PROBLEMS;
@@ -70,7 +74,10 @@ public final class UndoCommand extends ClusterSubcommand {
     } else if (!dryRun) {
       printLine("The speakers are ready when this ends: " + rollout.formatted("status"));
       printLine(
-          "Also undo the change in your manifests or Helm values, so that it does not return.");
+          tool.usesGit()
+              ? "Also revert the commit in Git now, because %s and will apply the change again."
+                  .formatted(tool.manages())
+              : "Also undo the change in your manifests or Helm values, so that it does not return.");
     }
     return SUCCESS;
   }

@@ -2,6 +2,7 @@ package io.herald.commands.undo;
 
 import com.google.gson.JsonObject;
 import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.InstallRecord;
 import io.herald.commands.doctor.SettingsCheck;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;

@@ -31,7 +31,7 @@ class DeadEndpointsCheckTest {
     Tree binding =
         Tree.parse(
             """
-            {"roleRef": {"name": "%s"},
+            {"metadata": {"name": "herald-mark-pods"}, "roleRef": {"name": "%s"},
              "subjects": [{"kind": "ServiceAccount", "name": "speaker", "namespace": "%s"}]}
             """
                 .formatted(role, boundTo));
@@ -49,6 +49,13 @@ class DeadEndpointsCheckTest {
       boolean policy, String boundTo, boolean reported) {
     var permissions = permissions("herald-system", policy, boundTo, "herald-dead-endpoints");
     assertThat(DeadEndpointsCheck.findingWhenDisabled(permissions).isPresent()).isEqualTo(reported);
+  }
+
+  @Test
+  void featureOff_theFixNamesTheBindingThatExists() {
+    var permissions = permissions("herald-system", false, "herald-system", "herald-dead-endpoints");
+    assertThat(DeadEndpointsCheck.findingWhenDisabled(permissions).orElseThrow().fix())
+        .startsWith("kubectl delete clusterrolebinding herald-mark-pods,");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
-import io.herald.commands.undo.InstallRecord;
+import io.herald.commands.client.InstallRecord;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.documents.DocumentReader;
 import io.herald.model.json.Json;

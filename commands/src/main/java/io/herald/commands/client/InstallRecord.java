@@ -1,4 +1,4 @@
-package io.herald.commands.undo;
+package io.herald.commands.client;
 
 import io.herald.kubernetes.access.Tree;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ public final class InstallRecord {
    * Returns the metadata for a patch that gives another object the same record as {@code object}. A
    * null value removes an annotation. The result is empty if {@code object} has no record.
    */
-  static Map<String, Object> asMetadata(Tree object) {
+  public static Map<String, Object> asMetadata(Tree object) {
     Tree present = annotations(object);
     Map<String, @Nullable Object> annotations = new HashMap<>();
     Stream.of(LAST_APPLIED, MARKER, RELOCATED_MARKER)

@@ -1,0 +1,200 @@
+package io.herald.commands.client;
+
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * The tool that manages the speakers' DaemonSet.
+ *
+ * @param name the name of the release, HelmRelease, Kustomization or Application
+ * @param namespace the namespace of that object, or empty if it is unknown
+ * @param confirmed false if only the DaemonSet's metadata names that object, because the user may
+ *     not read it, or because the tool does not run in this cluster
+ */
+public record ManagingTool(Kind kind, String name, String namespace, boolean confirmed) {
+
+  /** The ways in which Herald is installed. */
+  public enum Kind {
+    HELM("the Helm release", ""),
+    FLUX_HELM_RELEASE("Flux's HelmRelease", "helm.toolkit.fluxcd.io/helmreleases"),
+    FLUX_KUSTOMIZATION("Flux's Kustomization", "kustomize.toolkit.fluxcd.io/kustomizations"),
+    ARGO_CD("Argo CD's Application", "argoproj.io/applications"),
+    INSTALLER("the installer", ""),
+    MANIFESTS("plain manifests", "");
+
+    private final String title;
+    private final String group;
+    private final String resource;
+
+    Kind(String title, String groupAndResource) {
+      this.title = title;
+      group = groupAndResource.replaceFirst("/.*", "");
+      resource = groupAndResource.replaceFirst(".*/", "");
+    }
+  }
+
+  private static final String ARGO_ID = "argocd.argoproj.io/tracking-id";
+  private static final String ARGO_LABEL = "argocd.argoproj.io/instance";
+
+  /**
+   * Finds the tool. Labels and annotations stay when a user leaves a tool, so they do not count if
+   * the object that they name is known to be gone.
+   */
+  public static ManagingTool of(ClusterAccess cluster, Tree daemonSet) throws AccessException {
+    Tree labels = daemonSet.at("metadata", "labels");
+    Optional<ManagingTool> helm = helm(cluster, daemonSet.at("metadata"));
+    List<ManagingTool> tools = new ArrayList<>();
+    // Flux stores Helm's records in this cluster, even if it runs in another.
+    Optional<ManagingTool> release =
+        flux(cluster, Kind.FLUX_HELM_RELEASE, labels)
+            .filter(tool -> tool.confirmed || helm.isPresent());
+    release.ifPresent(tools::add);
+    flux(cluster, Kind.FLUX_KUSTOMIZATION, labels).ifPresent(tools::add);
+    String id = daemonSet.at("metadata", "annotations").text(ARGO_ID).replaceFirst(":.*", "");
+    argo(cluster, id.isEmpty() ? labels.text(ARGO_LABEL) : id).ifPresent(tools::add);
+    // Other tools also set this label, so it counts only if the Application is found.
+    argo(cluster, labels.text("app.kubernetes.io/instance"))
+        .filter(ManagingTool::confirmed)
+        .ifPresent(tools::add);
+    helm.filter(unused -> release.isEmpty()).ifPresent(tools::add);
+    Kind otherwise = InstallRecord.isMarked(daemonSet) ? Kind.INSTALLER : Kind.MANIFESTS;
+    return tools.stream()
+        .filter(ManagingTool::confirmed)
+        .findFirst()
+        .or(() -> tools.stream().findFirst())
+        .orElse(new ManagingTool(otherwise, "", "", true));
+  }
+
+  private static Optional<ManagingTool> flux(ClusterAccess cluster, Kind kind, Tree labels)
+      throws AccessException {
+    return unlessGone(
+        cluster, kind, labels.text(kind.group + "/name"), labels.text(kind.group + "/namespace"));
+  }
+
+  /** Looks for an Application, which is named NAMESPACE_NAME outside Argo CD's own namespace. */
+  private static Optional<ManagingTool> argo(ClusterAccess cluster, String name)
+      throws AccessException {
+    return unlessGone(
+        cluster, Kind.ARGO_CD, name.replaceFirst(".*_", ""), name.replaceFirst("_?[^_]*$", ""));
+  }
+
+  private static Optional<ManagingTool> unlessGone(
+      ClusterAccess cluster, Kind kind, String name, String namespace) throws AccessException {
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      String api = cluster.get("/apis/" + kind.group).at("preferredVersion").text("groupVersion");
+      Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
+      return cluster.list("/apis/" + api + "/" + kind.resource, byName).stream()
+          .map(object -> object.at("metadata").text("namespace"))
+          .filter(found -> namespace.isEmpty() || found.equals(namespace))
+          .findFirst()
+          .map(found -> new ManagingTool(kind, name, found, true));
+    } catch (AccessException e) {
+      if (e.isDenied() || e.isNotFound()) {
+        return Optional.of(new ManagingTool(kind, name, namespace, false));
+      }
+      throw e;
+    }
+  }
+
+  /** Looks for Helm's records. If the user may not list them, they are assumed to exist. */
+  private static Optional<ManagingTool> helm(ClusterAccess cluster, Tree metadata)
+      throws AccessException {
+    String name = metadata.at("annotations").text("meta.helm.sh/release-name");
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    String own = metadata.text("namespace");
+    try {
+      for (String resource : List.of("secrets", "configmaps")) {
+        Map<String, String> records = Map.of("labelSelector", "owner=helm,name=" + name);
+        for (Tree record : cluster.list("/api/v1/" + resource, records)) {
+          String namespace = record.at("metadata").text("namespace");
+          if (namespace.equals(own) || hasSpeakers(record, resource.equals("secrets"))) {
+            return Optional.of(new ManagingTool(Kind.HELM, name, namespace, true));
+          }
+        }
+      }
+      return Optional.empty();
+    } catch (AccessException e) {
+      if (e.isDenied()) {
+        return Optional.of(new ManagingTool(Kind.HELM, name, own, false));
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Returns whether a Helm record includes the speakers' DaemonSet. The chart's name does not tell,
+   * because Herald's chart can be part of another.
+   */
+  private static boolean hasSpeakers(Tree record, boolean secret) {
+    try {
+      byte[] data = Base64.getDecoder().decode(record.at("data").text("release"));
+      try (InputStream release =
+          new GZIPInputStream(
+              new ByteArrayInputStream(secret ? Base64.getDecoder().decode(data) : data))) {
+        return new String(release.readAllBytes(), StandardCharsets.UTF_8)
+            .contains("name: HERALD_NODE_NAME");
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      // Helm cannot read such a record either.
+      return false;
+    }
+  }
+
+  /** Returns whether Helm keeps records of the installation, for the user or for Flux. */
+  public boolean usesHelm() {
+    return kind == Kind.HELM || kind == Kind.FLUX_HELM_RELEASE;
+  }
+
+  /** Returns whether the tool applies a Git repository, and overwrites other changes. */
+  public boolean usesGit() {
+    return !kind.group.isEmpty();
+  }
+
+  /** Returns a clause such as "the Helm release lb manages Herald". */
+  public String manages() {
+    String prefix = usesGit() && !namespace.isEmpty() ? namespace + "/" : "";
+    return kind.title + " " + prefix + name + " manages Herald";
+  }
+
+  /**
+   * Returns the sentences with which a command refuses to work. If the tool is not confirmed, they
+   * also say how to remove its metadata.
+   */
+  public String refusal(Tree daemonSet, String withHelm, String withGit) {
+    String text =
+        "Nothing was changed, because %s. %s".formatted(manages(), usesGit() ? withGit : withHelm);
+    if (confirmed) {
+      return text;
+    }
+    Tree metadata = daemonSet.at("metadata");
+    String key =
+        switch (kind) {
+          case HELM -> "meta.helm.sh/release-name";
+          case ARGO_CD -> metadata.at("annotations").has(ARGO_ID) ? ARGO_ID : ARGO_LABEL;
+          default -> kind.group + "/name";
+        };
+    return "%s If it no longer manages Herald, run \"kubectl -n %s %s daemonset %s %s-\"."
+        .formatted(
+            text,
+            metadata.text("namespace"),
+            metadata.at("annotations").has(key) ? "annotate" : "label",
+            metadata.text("name"),
+            key);
+  }
+}
