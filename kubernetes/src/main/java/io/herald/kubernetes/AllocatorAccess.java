@@ -26,10 +26,9 @@ import java.util.Optional;
  */
 public final class AllocatorAccess {
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private record Permission(
-      String verb, String group, String resource, String namespace, String name) {
+  record Permission(String verb, String group, String resource, String namespace, String name) {
 
     JsonObject attributes() {
       String[] parts = resource.split("/", 2);
@@ -46,11 +45,14 @@ public final class AllocatorAccess {
       return verb + " " + resource;
     }
 
-    JsonObject review() {
-      return Json.object(
-          field("apiVersion", "authorization.k8s.io/v1"),
-          field("kind", "SelfSubjectAccessReview"),
-          field("spec", Json.object(field("resourceAttributes", attributes()))));
+    /** Asks the API server whether this process has the permission, and returns the review. */
+    JsonObject review(ApiConnection connection) throws ApiException {
+      JsonObject review =
+          Json.object(
+              field("apiVersion", "authorization.k8s.io/v1"),
+              field("kind", "SelfSubjectAccessReview"),
+              field("spec", Json.object(field("resourceAttributes", attributes()))));
+      return connection.write("POST", REVIEWS, review, ApiConnection.OBJECT, TIMEOUT);
     }
   }
 
@@ -65,9 +67,7 @@ public final class AllocatorAccess {
   public static Optional<String> missingPermission(KubernetesSettings settings) throws IOException {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {
       for (Permission needed : permissions(settings)) {
-        JsonObject answer =
-            connection.write("POST", REVIEWS, needed.review(), ApiConnection.OBJECT, TIMEOUT);
-        if (isDenied(answer)) {
+        if (isDenied(needed.review(connection))) {
           return Optional.of(needed.title());
         }
       }
@@ -114,7 +114,7 @@ public final class AllocatorAccess {
     return denied;
   }
 
-  private static boolean isDenied(JsonObject review) {
+  static boolean isDenied(JsonObject review) {
     return Json.text(Json.child(review, "status"), "allowed").equals("false");
   }
 

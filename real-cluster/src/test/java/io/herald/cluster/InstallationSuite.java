@@ -14,6 +14,7 @@ import org.junit.platform.suite.api.Suite;
   OperatorIT.class,
   ApiWritesIT.class,
   RightsIT.class,
+  MarkingPermissionIT.class,
   ManualIT.class,
   RoutedServicesIT.class,
   UpgradePageIT.class,

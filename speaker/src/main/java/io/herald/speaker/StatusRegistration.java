@@ -11,6 +11,7 @@ import io.herald.datapath.NodeRules;
 import io.herald.datapath.connections.ConnectionRules;
 import io.herald.datapath.connections.Shares;
 import io.herald.health.peers.PeerViews;
+import io.herald.kubernetes.MarkingPermission;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
@@ -18,6 +19,7 @@ import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.state.StateSection;
+import io.herald.speaker.allocation.AllocatorWiring;
 import io.herald.speaker.events.NodeEvents;
 import io.herald.speaker.events.PrematureTakeovers;
 import io.herald.speaker.http.BgpFormat;
@@ -96,6 +98,10 @@ final class StatusRegistration {
   private void metrics(KnownSpeakers known) {
     speakerState.announced(components.addresses().announced()::values);
     AllocatorMetrics.register(registrar, speakerState);
+    if (settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints()) {
+      var permission = new MarkingPermission(AllocatorWiring.kubernetesSettings(settings));
+      AllocatorMetrics.registerMarkingPermission(registrar, speakerState, permission::isMissing);
+    }
     AnnouncementMetrics.register(registrar, speakerState, node);
     prematureTakeovers();
     Duration maxAge = settings.cluster().nonMemberCheckInterval().multipliedBy(3);

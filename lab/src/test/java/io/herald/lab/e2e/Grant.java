@@ -70,10 +70,14 @@ record Grant(String namespace, String group, String resource, String verb, Strin
     return grants;
   }
 
-  /** The requests that Herald has sent to a lab's API server so far. */
+  /**
+   * The requests that Herald has sent to a lab's API server so far, except the reviews of its own
+   * access, which Kubernetes allows every account.
+   */
   static Set<Call> calls(Lab lab) {
     return lab.api().calls().counts().keySet().stream()
         .filter(call -> call.userAgent().startsWith(USER_AGENT))
+        .filter(call -> !call.resource().endsWith("selfsubjectaccessreviews"))
         .collect(Collectors.toSet());
   }
 

@@ -7,6 +7,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.placement.owners.Unannounced;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -41,6 +42,18 @@ public final class AllocatorMetrics {
     metrics.registerElection();
     metrics.registerActive();
     metrics.pools(trend);
+  }
+
+  /**
+   * Registers {@code herald_marking_permission_missing}. All speakers have the same permissions, so
+   * only the one that holds the Lease calls {@code missing}.
+   */
+  public static void registerMarkingPermission(
+      Registrar registrar, SpeakerState state, Supplier<Optional<Boolean>> missing) {
+    registrar.perItem(
+        Catalogue.MARKING_PERMISSION_MISSING,
+        () -> state.allocator().holding() ? missing.get().stream().toList() : List.<Boolean>of(),
+        AllocatorMetrics::flag);
   }
 
   private void registerElection() {

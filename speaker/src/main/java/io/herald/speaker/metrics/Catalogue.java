@@ -234,6 +234,10 @@ public final class Catalogue {
       API.gauge(
           "herald_api_writes_slow",
           "1 while writes of the Lease or of a Service's status take a second or longer");
+  public static final Metric MARKING_PERMISSION_MISSING =
+      API.gauge(
+          "herald_marking_permission_missing",
+          "1 while the speakers may not mark pods on dead nodes, on Kubernetes 1.30 or later; checked once a minute, and absent if unknown or marking is off");
   public static final Metric STATUS_WRITES =
       API.counter(
           "herald_api_status_writes_total",

@@ -1,0 +1,89 @@
+package io.herald.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.kubernetes.FakeApiServer.Answer;
+import io.herald.kubernetes.client.KubernetesSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("io")
+class MarkingPermissionTest {
+  private FakeApiServer server;
+  private MarkingPermission permission;
+  private long now;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws IOException {
+    server = new FakeApiServer();
+    var settings =
+        KubernetesSettings.of("herald-system", "node-1").withKubeconfig(server.kubeconfig(folder));
+    permission = new MarkingPermission(settings, Runnable::run, () -> now);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private void answer(boolean allowed, String error, String minor) {
+    String review =
+        "{\"status\": {\"allowed\": %s, \"evaluationError\": \"%s\"}}".formatted(allowed, error);
+    String version = "{\"major\": \"1\", \"minor\": \"%s\"}".formatted(minor);
+    server.interceptor =
+        request -> new Answer(200, request.path().equals("/version") ? version : review, Map.of());
+  }
+
+  private Optional<Boolean> isMissingAt(int seconds) {
+    now = Duration.ofSeconds(seconds).toNanos();
+    return permission.isMissing();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, '', 34, false",
+    "false, '', 34, true",
+    "false, '', 30+, true",
+    "false, '', 29, false",
+    "false, '', '',",
+    "false, the webhook has failed, 34,",
+    "true, the webhook has failed, 34, false"
+  })
+  void isMissing_followsTheReviewAndTheVersion(
+      boolean allowed, String error, String minor, Boolean missing) {
+    answer(allowed, error, minor);
+
+    assertThat(permission.isMissing()).isEqualTo(Optional.ofNullable(missing));
+  }
+
+  @Test
+  void isMissing_calledOften_asksOnceAMinute() {
+    answer(true, "", "34");
+    assertThat(isMissingAt(0)).contains(false);
+    answer(false, "", "34");
+
+    assertThat(isMissingAt(59)).contains(false);
+    assertThat(server.requests).hasSize(1);
+    assertThat(isMissingAt(60)).contains(true);
+  }
+
+  @Test
+  void isMissing_serverFails_forgetsTheAnswerAfterThreeMinutes() {
+    answer(false, "", "34");
+    assertThat(isMissingAt(0)).contains(true);
+    server.interceptor = request -> Answer.status(503, "unavailable");
+
+    assertThat(isMissingAt(120)).contains(true);
+    assertThat(isMissingAt(180)).isEmpty();
+  }
+}
