@@ -175,7 +175,10 @@ groups:
             no others while it starts. Read the reason in its log.
           manual: docs/troubleshooting.md#logs
       - alert: HeraldErrors
-        expr: sum by (instance, logger) (increase(herald_errors_total[15m])) >= 5
+        # The second condition keeps errors that have stopped from counting towards "for".
+        expr: >-
+          sum by (instance, logger) (increase(herald_errors_total[15m])) >= 5
+          and sum by (instance, logger) (increase(herald_errors_total[5m])) > 0
         for: 15m
         labels:
           severity: warning
@@ -226,31 +229,41 @@ groups:
             are running, check how Prometheus scrapes them. A rolling update or a drain does not raise this alert.
           manual: docs/operating.md#scraping
       - alert: HeraldSpeakerDown
-        # An update of one speaker, or a single crash, ends sooner. The range bridges the times in which a crashing speaker runs.
+        # The alert begins if the speaker is missing now, and has been for 4 minutes. An update or a single crash ends sooner.
+        # The ranges of 2 minutes bridge the times in which a crashing speaker runs, and the last part keeps the alert firing then.
+        # With "for", those ranges would count towards the 4 minutes, and the alert could begin after a recovery.
         expr: >-
-          max by (failed_node) (herald_speaker_missing{cause="update"} or max_over_time(herald_speaker_missing{cause="speaker"}[2m]))
-        for: 4m
+          max by (failed_node) (herald_speaker_missing{cause!="node"})
+          and count_over_time((max by (failed_node) (max_over_time(herald_speaker_missing{cause!="node"}[2m])))[4m:15s]) >= 16
+          or max by (failed_node) (max_over_time(herald_speaker_missing{cause!="node"}[2m]))
+          and on (failed_node) ALERTS{alertname="HeraldSpeakerDown"}
         labels:
           severity: warning
         annotations:
           summary: The speaker on {{ $labels.failed_node }} is down, or keeps crashing
           description: >-
-            Other nodes answer for its addresses, if they are eligible. Run `kubectl herald doctor` to learn why it is down. If an
-            update is the cause, run `kubectl herald undo` before any node restarts. A normal rolling update or a drain does not
-            raise this alert. If the node has no speaker pod, the alert ends after ten minutes, but `doctor` still reports the
-            node. With speakers up to version 0.5.0, it also ends if the pod is pending.
+            The speaker has been failing for four minutes. Other nodes answer for its addresses, if they are eligible. Run `kubectl
+            herald doctor` to learn why it is down. If an update is the cause, run `kubectl herald undo` before any node restarts. A
+            normal rolling update or a drain does not raise this alert. It ends when the speaker has run for two minutes. If the
+            node has no speaker pod, the alert ends after ten minutes, but `doctor` still reports the node. With speakers up to
+            version 0.5.0, it also ends if the pod is pending.
       - alert: HeraldUpdateStopped
-        # The range bridges the times in which a crashing pod is ready, or another speaker takes over the reporting.
-        expr: max by (updated_node) (max_over_time(herald_update_waiting[2m]))
-        for: 7m
+        # The expression works like that of HeraldSpeakerDown. Its ranges of 2 minutes bridge the times in which a crashing pod is
+        # ready, or another speaker takes over the reporting.
+        expr: >-
+          max by (updated_node) (herald_update_waiting)
+          and count_over_time((max by (updated_node) (max_over_time(herald_update_waiting[2m])))[7m:15s]) >= 28
+          or max by (updated_node) (max_over_time(herald_update_waiting[2m]))
+          and on (updated_node) ALERTS{alertname="HeraldUpdateStopped"}
         labels:
           severity: critical
         annotations:
           summary: An update of the speakers has stopped at {{ $labels.updated_node }}
           description: >-
-            The update is waiting for this node. Run `kubectl herald undo` before any node or kubelet restarts, because Kubernetes
-            then replaces that node's working speaker too. Run `kubectl herald doctor` to learn why the update has stopped. A normal
-            rolling update or a drain does not raise this alert. Speakers up to version 0.5.0 never raise it.
+            The update has been waiting for this node for seven minutes. Run `kubectl herald undo` before any node or kubelet
+            restarts, because Kubernetes then replaces that node's working speaker too. Run `kubectl herald doctor` to learn why the
+            update has stopped. A normal rolling update or a drain does not raise this alert. Speakers up to version 0.5.0 never
+            raise it.
           manual: docs/upgrade.md#undo-a-stopped-update
       - alert: HeraldNodeDown
         expr: max by (failed_node) (herald_speaker_missing{cause="node"})
@@ -263,6 +276,19 @@ groups:
             Its addresses have moved to other nodes, if any are eligible. Check the node's power and network. A rolling update or a
             drain does not raise this alert.
           manual: docs/troubleshooting.md#a-node-is-down
+      - alert: HeraldCannotMarkPods
+        # A speaker exports an answer of the API server for at most 3 minutes, so a single answer cannot raise the alert.
+        expr: max(herald_marking_permission_missing) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The speakers have no permission to mark the pods of a dead node as not ready
+          description: >-
+            When a node dies, Services keep sending connections to its pods until Kubernetes notices. Run `kubectl herald doctor` to
+            learn how to grant the permission. If you withhold it on purpose, set `HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS=false`,
+            or the Helm value `withdrawDeadEndpoints=false`. The alert does not fire before Kubernetes 1.30.
+          manual: docs/operating.md#when-a-node-dies
       - alert: HeraldSpeakerUnreachable
         # The speakers forget a missing one after ten minutes, unless its pod is pending.
         # In a job of another name, the target's earlier metrics identify it.
