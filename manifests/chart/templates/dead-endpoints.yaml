@@ -37,15 +37,15 @@ policy is a hook, which Helm applies first. The hook has Helm's ownership metada
 
 {{- /*
 Removes the permission herald-dead-endpoints, which the plain manifests and the hooks of charts up to 0.7.0 create. It belongs
-to no release, so Helm can delete it only through a hook of the same name. These hooks grant nothing.
+to no release, so Helm can delete it only through a hook of the same name. These hooks grant nothing. Argo CD has to run
+them too, because it prunes neither an earlier hook nor an object that the chart tells it to skip.
 */ -}}
 {{- if and .Values.rbac.create (include "herald.hasPolicies" .) }}
 {{- range splitList "\n---\n" (.Files.Get "objects/dead-endpoints-right.yaml") }}
 {{- $object := omit (fromYaml .) "rules" "subjects" }}
 {{- $_ := set $object.metadata "annotations" (dict
   "helm.sh/hook" "pre-install,pre-upgrade,pre-rollback"
-  "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-  "argocd.argoproj.io/hook" "Skip") }}
+  "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded") }}
 ---
 {{ toYaml $object }}
 {{- end }}

@@ -164,10 +164,19 @@ final class ChartTest {
         .doesNotHaveDuplicates();
     for (var object : objects) {
       assertThat(annotation(object, "argocd.argoproj.io/sync-wave")).startsWith("-");
-      if (!annotation(object, "helm.sh/hook").equals("-")) {
-        assertThat(annotation(object, "argocd.argoproj.io/hook")).isIn("Skip", "Sync");
+      if (annotation(object, "helm.sh/hook").contains("post-")) {
+        assertThat(annotation(object, "argocd.argoproj.io/hook")).isEqualTo("Sync");
       }
     }
+  }
+
+  /** Argo CD would keep the permission of an earlier chart if it skipped these hooks. */
+  @Test
+  void hooksThatRemoveTheEarlierPermission_alsoRunInArgoCd() {
+    assertThat(objects(""))
+        .filteredOn(object -> annotation(object, "helm.sh/hook").contains("pre-upgrade"))
+        .extracting(object -> annotation(object, "argocd.argoproj.io/hook"))
+        .containsExactly("-", "-");
   }
 
   /** Argo CD passes the cluster's API versions, and would replace a hook at each sync. */
