@@ -67,6 +67,9 @@ final class ManualYamlIT {
     var first = Json.readAll(block.text()).get(0);
     if (first.path("resources").isArray()) {
       checkKustomization(block);
+    } else if (Json.text(first, "kind").equals("Application")) {
+      // This cluster lacks Argo CD's CRDs, so only the chart's values are checked.
+      first.findValues("valuesObject").forEach(values -> checkValues(block, values));
     } else if (first.has("apiVersion") || first.has("kind")) {
       checkObjects(block);
     } else if (first.has("scrape_configs")) {
