@@ -15,6 +15,7 @@ import org.junit.platform.suite.api.Suite;
   OlderKubernetesIT.class,
   ApiServerAddressIT.class,
   ManualYamlIT.class,
-  WalkThroughsIT.class
+  WalkThroughsIT.class,
+  FluxIT.class
 })
 class ApiServerSuite {}

@@ -1,12 +1,17 @@
 package io.herald.cluster;
 
 import io.herald.lab.Checkout;
+import io.herald.lab.Opened;
+import io.herald.lab.apiserver.faults.Gate;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.apiserver.net.Relay;
 import io.herald.model.testing.FreePorts;
 import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,6 +21,7 @@ final class LoopbackRegistry implements AutoCloseable {
   static final Path PROGRAM = Path.of("/usr/bin/docker-registry");
 
   private final int port = FreePorts.next();
+  private final Opened relays = new Opened();
   private final Process process;
 
   /** Starts the registry with its data in an empty folder. */
@@ -35,6 +41,20 @@ final class LoopbackRegistry implements AutoCloseable {
 
   String host() {
     return "127.0.0.1:" + port;
+  }
+
+  /** Makes the registry reachable under the same name on each node's loopback interface. */
+  void serve(RealCluster cluster) throws IOException {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    var border = UnixDomainSocketAddress.of(cluster.folder().resolve("registry.sock"));
+    relays.add(Relay.start(border, address, new Gate()));
+    for (var node : cluster.nodes()) {
+      Runnable listen =
+          () -> relays.add(node.namespace().call(() -> Relay.start(address, border, new Gate())));
+      listen.run();
+      // A node gets a new network namespace when it boots.
+      node.onBoot(listen);
+    }
   }
 
   /** Rewrites the manual's commands, so that they use this registry instead of the example. */
@@ -71,5 +91,6 @@ final class LoopbackRegistry implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly();
+    relays.close();
   }
 }

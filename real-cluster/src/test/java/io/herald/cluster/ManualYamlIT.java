@@ -10,13 +10,11 @@ import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,8 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks every YAML block of the manual, with a real API server that has no nodes. */
 @Tag("cluster")
 final class ManualYamlIT {
-  static final String FLUX_PAGE = "flux.md";
-
   private static RealCluster cluster;
   private static Kubectl helm;
   private static String chart;
@@ -37,15 +33,10 @@ final class ManualYamlIT {
     SharedCluster.requirePrerequisites();
     Prerequisites.require(
         Programs.installedBy("real-cluster/helm/install").isPresent(), Chart.MISSING);
-    Prerequisites.require(
-        Chart.run("sh", "-c", "command -v go").succeeded(), "Flux's CRDs need Go");
     chart = Chart.script("chart", "--to", charts.toString()).orThrow("bin/chart").strip();
     cluster = RealCluster.start(ClusterOptions.withoutNodes(""));
     helm = Chart.helm(cluster.controlPlane().kubeconfig()).orElseThrow();
-    var flux = Chart.run(Checkout.file("real-cluster/examples/flux-definitions").toString());
-    kubectl(flux.orThrow("fetching Flux's CRDs"), "create -f -");
     kubectl("", "apply -k manifests/base");
-    kubectl("", "create namespace flux-system --save-config");
     kubectl("", "create namespace metallb-system --save-config");
     kubectl("", "wait --for=condition=Established crd --all --timeout=120s");
   }
@@ -57,8 +48,11 @@ final class ManualYamlIT {
     }
   }
 
+  /** Leaves out the page about Flux, which {@link FluxIT} applies. */
   static Stream<CodeBlock> blocks() throws IOException {
-    return CodeBlock.all().stream().filter(block -> block.language().matches("ya?ml"));
+    return CodeBlock.all().stream()
+        .filter(block -> !block.page().endsWith(FluxIT.PAGE))
+        .filter(block -> block.language().matches("ya?ml"));
   }
 
   @ParameterizedTest
@@ -80,12 +74,6 @@ final class ManualYamlIT {
     }
   }
 
-  @Test
-  void fluxCommands_printWhatThePageShows() throws IOException {
-    var terminal = new Terminal(cluster, folder).onClient();
-    new WalkThrough(folder, Map.of("$", terminal::run)).follow(FLUX_PAGE);
-  }
-
   private void checkObjects(CodeBlock block) {
     var objects = Json.readAll(block.text());
     try {
@@ -101,9 +89,6 @@ final class ManualYamlIT {
               .collect(Collectors.joining("\n"));
       cluster.kubectlWithInput(created, "delete", "--wait=false", "-f", "-");
     }
-    objects.stream()
-        .filter(object -> Json.text(object, "kind").equals("HelmRelease"))
-        .forEach(release -> checkValues(block, release.at("/spec/values")));
   }
 
   private void checkKustomization(CodeBlock block) throws IOException {

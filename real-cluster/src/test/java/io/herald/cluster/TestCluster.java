@@ -68,6 +68,12 @@ public final class TestCluster implements AutoCloseable {
     return new TestCluster(RealCluster.start(options.withImages(List.of(IMAGE))));
   }
 
+  /** Starts a cluster whose nodes have to pull Herald's image. */
+  static TestCluster startWithoutImage(int nodes) {
+    return new TestCluster(
+        RealCluster.start(new ClusterOptions(nodes, ProxyMode.iptables, List.of(), "")));
+  }
+
   public RealCluster cluster() {
     return cluster;
   }

@@ -46,7 +46,7 @@ class WalkThroughsIT {
   @Test
   void everyPage_isFollowedByATest() {
     assertThat(WalkThrough.PAGES.toFile().list())
-        .filteredOn(page -> !page.equals(ManualYamlIT.FLUX_PAGE))
+        .filteredOn(page -> !page.equals(FluxIT.PAGE))
         // Argo CD is not among the tests' tools. ManualYamlIT checks the values on its page.
         .filteredOn(page -> !page.equals("argo-cd.md"))
         .hasSameElementsAs(PAGES);

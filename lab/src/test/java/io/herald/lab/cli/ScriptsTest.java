@@ -42,6 +42,7 @@ class ScriptsTest {
             "real-cluster/earlier-image",
             "real-cluster/conformance",
             "real-cluster/examples",
+            "real-cluster/flux",
             "real-cluster/helm",
             "real-cluster/programs",
             "real-cluster/ipvs")) {
