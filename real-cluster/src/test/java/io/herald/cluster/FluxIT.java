@@ -212,6 +212,13 @@ class FluxIT {
 
       assertThat(connections.end()).isNotEmpty().noneMatch(OpenConnections.Outcome::broken);
     }
+
+    use(release(), "1.2.3");
+    workload.awaitStandbys(targets);
+    herald.cluster().powerOff(herald.cluster().nodes().get(1));
+    await(
+        "a dead pod to be marked",
+        () -> herald.kubectl("get pods -A -o jsonpath={..reason}").contains("HeraldNodeIsSilent"));
   }
 
   private static void startFlux(Path programs) throws IOException {
