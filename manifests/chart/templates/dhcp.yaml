@@ -5,7 +5,8 @@ turns dhcp.enabled on. A template cannot read earlier values, so objects.yaml an
 off.
 
 Argo CD uses "helm template", in which lookup finds nothing, and it replaces a hook at each sync. So the objects are hooks there
-only until the cluster has their CRDs, and then ordinary objects that are never pruned.
+only until the cluster has their CRDs, and then ordinary objects that are never pruned. Their sync wave precedes the DaemonSet's,
+because Argo CD waits for every object in the wave of a hook.
 */ -}}
 {{- if (.Values.dhcp | default dict).enabled }}
 {{- $speakers := lookup "apps/v1" "DaemonSet" .Release.Namespace "speaker" }}
@@ -22,6 +23,7 @@ metadata:
   namespace: {{ $.Release.Namespace | quote }}
   annotations:
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-wave: "-1"
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     kustomize.toolkit.fluxcd.io/prune: disabled

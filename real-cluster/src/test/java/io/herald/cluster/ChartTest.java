@@ -166,6 +166,7 @@ final class ChartTest {
       assertThat(annotation(object, "argocd.argoproj.io/sync-wave")).startsWith("-");
       if (annotation(object, "helm.sh/hook").contains("post-")) {
         assertThat(annotation(object, "argocd.argoproj.io/hook")).isEqualTo("Sync");
+        assertThat(annotation(object, "argocd.argoproj.io/sync-wave")).isEqualTo("-1");
       }
     }
   }
