@@ -118,7 +118,7 @@ public final class PodRules {
    * Updates the ledger, and decides the treatment of each pod.
    *
    * @param table the announced addresses, or empty if the table cannot be trusted. The ledger then
-   *     starts anew, because its pods would otherwise seem to have left their Services
+   *     is cleared, because its pods would otherwise seem to have left their Services
    * @param declaredDeadAt for each dead node, the time since which it has been declared dead
    */
   public void decide(

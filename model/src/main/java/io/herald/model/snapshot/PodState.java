@@ -11,10 +11,5 @@ public enum PodState {
    * The pod is listed but not ready, because it is starting, failing its readiness probe,
    * terminating, or on a silent node. It keeps the connections that it has.
    */
-  PRESENT,
-  /**
-   * The pod is no longer listed. It has usually ended, but a pod whose labels have changed is still
-   * running and keeps its connections.
-   */
-  GONE
+  PRESENT
 }

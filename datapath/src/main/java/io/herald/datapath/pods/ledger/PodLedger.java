@@ -68,10 +68,11 @@ public final class PodLedger {
   static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * How long a pod that has left is checked at every {@link #CHECK_INTERVAL}. Afterwards, it is
-   * checked only when the caller's loop runs anyway, until it misses a probe.
+   * How long a pod that has left its Service or stopped being ready is checked at every {@link
+   * #CHECK_INTERVAL}. Afterwards, it is checked only when the caller's loop runs anyway, until it
+   * misses a probe.
    */
-  private static final Duration CLOSE_WATCH = Duration.ofSeconds(10);
+  private static final Duration FREQUENT_CHECK_PERIOD = Duration.ofSeconds(10);
 
   /** The most pods that are checked at a time. */
   static final int MAX_CHECKS = 16;
@@ -226,14 +227,14 @@ public final class PodLedger {
   }
 
   /**
-   * Keeps a listed pod's record from expiring while its node is silent, and discards the evidence
-   * against a pod that is {@linkplain #isExcused excused}.
+   * Keeps a listed pod's record from expiring while its node is silent, and discards the missed
+   * probes and stalls that an outage explains.
    */
   private void applyOutages(IpAddress address, PodRecord pod, long now) {
     if (pod.listing != Listing.LEFT && outages.isSilent(pod.node)) {
       pod.changedAt = now;
     }
-    if (isExcused(address, pod)) {
+    if (isExplainedByOutage(address, pod)) {
       pod.clearEvidence();
     }
   }
@@ -241,10 +242,10 @@ public final class PodLedger {
   /**
    * Returns whether an outage explains why a pod does not answer. A pod on a silent node can count
    * as ended only if it has left its Service, and if its clients have a ready pod to reconnect to.
-   * A pod that is exempt from probes is also excused just after its node has returned, because a
-   * connection stays stalled until its client retransmits.
+   * For a pod that is exempt from probes, the outage also counts just after the node has returned,
+   * because a connection stays stalled until its client retransmits.
    */
-  private boolean isExcused(IpAddress address, PodRecord pod) {
+  private boolean isExplainedByOutage(IpAddress address, PodRecord pod) {
     return outages.isBrieflySilent(pod.node, !pod.probed)
         || (outages.isSilent(pod.node)
             && (pod.listing != Listing.LEFT || readyPorts(address).isEmpty()));
@@ -400,7 +401,7 @@ public final class PodLedger {
             pods.forEach(
                 (ip, pod) -> {
                   if (!pod.connections.isEmpty()
-                      && !isExcused(address, pod)
+                      && !isExplainedByOutage(address, pod)
                       && sinceCheck(pod, now) >= CHECK_INTERVAL.toNanos()) {
                     due.put(new ServicePod(address, ip), pod);
                   }
@@ -510,7 +511,9 @@ public final class PodLedger {
     boolean watching =
         allRecords()
             .filter(pod -> !pod.connections.isEmpty())
-            .anyMatch(pod -> pod.isMissingProbes() || now - pod.changedAt < CLOSE_WATCH.toNanos());
+            .anyMatch(
+                pod ->
+                    pod.isMissingProbes() || now - pod.changedAt < FREQUENT_CHECK_PERIOD.toNanos());
     return Math.min(outages.nextChangeIn(), watching ? CHECK_INTERVAL.toNanos() : Long.MAX_VALUE);
   }
 

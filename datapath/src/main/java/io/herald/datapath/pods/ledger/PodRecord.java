@@ -55,7 +55,10 @@ final class PodRecord {
 
   OptionalLong checkedAt = OptionalLong.empty();
   private int missedProbes;
+
+  /** True if the pod was already missing its probes when its node last fell silent. */
   private boolean dropsProbes;
+
   private boolean stalled;
 
   PodRecord(String node, long now) {

@@ -94,7 +94,7 @@ public final class SweepSchedule {
 
   /**
    * Makes the next sweep delete all selected entries again, because the rules that skip pods have
-   * been loaded anew, and may have been missing.
+   * been reloaded, and may have been missing.
    */
   public void repeatDeletions() {
     repeatsDeletions = true;
