@@ -145,15 +145,14 @@ groups:
           description: The next failover will lose more requests or connections. Run `kubectl herald doctor` to learn the cause.
           manual: docs/failover.md#kernel-modules
       - alert: HeraldKubeProxyDown
-        expr: max(herald_problems{code="KubeProxyDown"}) > 0
+        expr: max by (failed_node) (herald_service_proxy_down) == 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: kube-proxy is not healthy on a node
+          summary: kube-proxy or the Cilium agent is not healthy on {{ $labels.failed_node }}
           description: >-
-            The node keeps its addresses, which stop working when their pods are replaced. Run `kubectl herald status` to find the
-            node.
+            The node gets no new addresses, and loses those whose pods change. Run `kubectl herald doctor` to learn what to check.
       - alert: HeraldAllocatorFails
         expr: increase(herald_allocator_failures_total[10m]) >= 3
         labels:

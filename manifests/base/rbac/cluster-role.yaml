@@ -1,4 +1,4 @@
-# The speakers' cluster-wide permissions. Only the speaker that runs the allocator uses them.
+# The speakers' cluster-wide permissions. Only the speaker that runs the allocator uses them, except for the last one.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -19,3 +19,8 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
+  # On a node with Cilium, the speaker reads whether Cilium replaces kube-proxy, and whether connections survive a move.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [cilium-config]
+    verbs: [get]

@@ -209,7 +209,7 @@ public final class AddressRules implements AutoCloseable {
     long pause = INTERVAL.toNanos();
     if (table.isPresent() && own != null) {
       DataPlane dataPlane = DataPlane.of(node, reports);
-      boolean replaced = !dataPlane.allows(Feature.ADDRESS_RULES);
+      boolean replaced = !dataPlane.allows(Feature.GATEWAYS);
       Optional<List<NodeRulesAddress>> usable =
           table.filter(unused -> isTableMaintained() && !replaced);
       List<NodeRulesAddress> current = usable.orElse(List.of());

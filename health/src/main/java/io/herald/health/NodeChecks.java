@@ -7,9 +7,9 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
-import io.herald.health.forwarding.ProxyAnswer;
 import io.herald.health.forwarding.Topology;
 import io.herald.health.liveness.ForwardingResult;
+import io.herald.health.probe.KubeProxyHealth.Answers;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
@@ -52,7 +52,7 @@ public final class NodeChecks {
 
   private record NodesChanged(NodeView nodes) implements Command {}
 
-  private record KubeProxyChecked(ProxyAnswer answer) implements Command {}
+  private record KubeProxyChecked(Answers answers) implements Command {}
 
   private enum Timer implements Command {
     TICK,
@@ -87,7 +87,7 @@ public final class NodeChecks {
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
-  private final Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth;
+  private final Supplier<CompletionStage<Answers>> kubeProxyHealth;
   private final NodeEvidence.Receiver health;
   private final Listener listener;
   private final ForwardingCheck check;
@@ -108,7 +108,7 @@ public final class NodeChecks {
       TimerScheduler<Command> timers,
       String node,
       ProbeWire wire,
-      Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
+      Supplier<CompletionStage<Answers>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
       NodeEvidence.Receiver health,
       Listener listener) {
@@ -136,7 +136,8 @@ public final class NodeChecks {
   /**
    * Creates the actor that runs the forwarding check for the speaker on {@code node}.
    *
-   * @param kubeProxyHealth asks this node's kube-proxy whether it is healthy, without blocking
+   * @param kubeProxyHealth asks this node's service proxies whether they are healthy, without
+   *     blocking
    * @param clientAnswers supplies the handshakes that clients have recently completed through this
    *     node
    * @param health receives the results for the probed nodes whose speakers are down
@@ -144,7 +145,7 @@ public final class NodeChecks {
   public static Behavior<Command> create(
       String node,
       ProbeWire wire,
-      Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
+      Supplier<CompletionStage<Answers>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
       NodeEvidence.Receiver health,
       Listener listener) {
@@ -216,12 +217,13 @@ public final class NodeChecks {
   private Behavior<Command> checkKubeProxy() {
     context.pipeToSelf(
         kubeProxyHealth.get(),
-        (answer, failure) -> new KubeProxyChecked(failure == null ? answer : ProxyAnswer.NONE));
+        (answer, failure) -> new KubeProxyChecked(failure == null ? answer : Answers.NONE));
     return Behaviors.same();
   }
 
   private Behavior<Command> onKubeProxyChecked(KubeProxyChecked checked) {
-    check.kubeProxyChecked(checked.answer(), System.nanoTime());
+    check.kubeProxyChecked(checked.answers().kubeProxy(), System.nanoTime());
+    check.ciliumChecked(checked.answers().cilium());
     return publish();
   }
 
@@ -233,6 +235,7 @@ public final class NodeChecks {
           .addKeyValue("result", next.report().result())
           .addKeyValue("failure", next.failure().map(NodeFailure::describe).orElse("none"))
           .addKeyValue("kubeProxy", next.report().kubeProxy())
+          .addKeyValue("cilium", next.report().cilium())
           .addKeyValue("servedElsewhere", next.report().servedElsewhere())
           .addKeyValue("silentPaths", next.report().silentPaths())
           .addKeyValue("unanswered", next.report().unanswered())

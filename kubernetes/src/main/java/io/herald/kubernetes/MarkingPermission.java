@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class MarkingPermission {
   private static final Logger log = LoggerFactory.getLogger(MarkingPermission.class);
   private static final Permission PATCH = new Permission("patch", "", "pods/status", "", "");
-  private static final Duration INTERVAL = Duration.ofMinutes(1);
 
   /**
    * How long an answer is valid. It outlasts a failed check, but is shorter than the time that the
@@ -36,13 +35,8 @@ public final class MarkingPermission {
   /** The first minor version of Kubernetes with the admission policies that marking requires. */
   private static final int FIRST_MINOR_VERSION = 30;
 
-  private record Answer(boolean missing, long askedAt) {}
-
   private final KubernetesSettings settings;
-  private final Executor executor;
-  private final LongSupplier nanoTime;
-  private long nextCheck;
-  private volatile Optional<Answer> latest = Optional.empty();
+  private final PolledValue<Boolean> missing;
 
   public MarkingPermission(KubernetesSettings settings) {
     this(settings, check -> Threads.start("herald-permission", check), System::nanoTime);
@@ -50,9 +44,7 @@ public final class MarkingPermission {
 
   MarkingPermission(KubernetesSettings settings, Executor executor, LongSupplier nanoTime) {
     this.settings = settings;
-    this.executor = executor;
-    this.nanoTime = nanoTime;
-    nextCheck = nanoTime.getAsLong();
+    missing = new PolledValue<>(this::check, MAX_AGE, executor, nanoTime);
   }
 
   /**
@@ -60,14 +52,8 @@ public final class MarkingPermission {
    * there is no recent answer. A call starts a check in the background if none has started in the
    * last minute, and does not wait for it.
    */
-  public synchronized Optional<Boolean> isMissing() {
-    long now = nanoTime.getAsLong();
-    if (now - nextCheck >= 0) {
-      nextCheck = now + INTERVAL.toNanos();
-      executor.execute(
-          () -> check().ifPresent(missing -> latest = Optional.of(new Answer(missing, now))));
-    }
-    return latest.filter(answer -> now - answer.askedAt() < MAX_AGE.toNanos()).map(Answer::missing);
+  public Optional<Boolean> isMissing() {
+    return missing.get();
   }
 
   private Optional<Boolean> check() {

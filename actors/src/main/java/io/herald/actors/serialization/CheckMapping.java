@@ -9,6 +9,9 @@ import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumReport.Agent;
+import io.herald.model.report.CiliumReport.Mode;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
 import io.herald.model.report.UnansweredPort;
@@ -47,6 +50,12 @@ final class CheckMapping {
           DataPlane.CALICO_EBPF,
           DataPlane.CILIUM,
           DataPlane.CILIUM_AND_KUBE_PROXY);
+
+  private static final List<Mode> CILIUM_MODES =
+      List.of(Mode.UNKNOWN, Mode.BESIDE_KUBE_PROXY, Mode.REPLACES_KUBE_PROXY, Mode.DSR_WITH_MAGLEV);
+
+  private static final List<Agent> CILIUM_AGENTS =
+      List.of(Agent.UNKNOWN, Agent.HEALTHY, Agent.DOWN);
 
   private CheckMapping() {}
 
@@ -92,6 +101,8 @@ final class CheckMapping {
             .setResultValue(RESULTS.indexOf(report.result()))
             .setKubeProxyValue(KUBE_PROXY_STATES.indexOf(report.kubeProxy()))
             .setDataPlaneValue(DATA_PLANES.indexOf(report.dataPlane()))
+            .setCiliumModeValue(CILIUM_MODES.indexOf(report.cilium().mode()))
+            .setCiliumAgentValue(CILIUM_AGENTS.indexOf(report.cilium().agent()))
             .addAllFilteredLinks(report.filteredLinks())
             .addAllRefused(report.refused().stream().map(CheckMapping::toProto).toList())
             .addAllUnanswered(report.unanswered().stream().map(CheckMapping::toProto).toList())
@@ -119,7 +130,10 @@ final class CheckMapping {
         report.getRefusedList().stream().map(CheckMapping::fromProto).toList(),
         numbered(DATA_PLANES, report.getDataPlaneValue(), DataPlane.KUBE_PROXY),
         report.getFilteredLinksList(),
-        report.getUnansweredList().stream().map(CheckMapping::fromProto).toList());
+        report.getUnansweredList().stream().map(CheckMapping::fromProto).toList(),
+        new CiliumReport(
+            numbered(CILIUM_MODES, report.getCiliumModeValue(), Mode.UNKNOWN),
+            numbered(CILIUM_AGENTS, report.getCiliumAgentValue(), Agent.UNKNOWN)));
   }
 
   private static <T> T numbered(List<T> values, int number, T unknown) {

@@ -34,8 +34,8 @@ public final class NodeReports {
           + " left out and why)";
 
   private static final String KUBE_PROXY_DOWN =
-      "kube-proxy is not healthy on port 10256 of this node, although it is on other nodes; the node"
-          + " keeps its addresses but gets no new ones until kube-proxy is back";
+      "kube-proxy, or the Cilium agent in its place, is not healthy on this node, although it is on"
+          + " other nodes; until it is back, the node gets no new addresses, and loses those whose pods change";
 
   private final Consumer<Event> publish;
   private Set<String> reported = Set.of();

@@ -214,7 +214,7 @@ public final class DrainCommand extends ClusterSubcommand {
     List<Effect> effects = new ArrayList<>();
     targets.forEach((address, to) -> effects.addAll(forecast.effects(List.of(address), to)));
     if (!targets.isEmpty()) {
-      progress.note(MoveForecast.describe(effects));
+      progress.note(forecast.describe(targets.keySet(), effects));
     }
     return effects.isEmpty();
   }

@@ -86,7 +86,8 @@ public final class MoveCommand extends ClusterSubcommand {
                   planned -> !Collections.disjoint(planned.services(), assignment.get().services()))
               .map(Assignment::address)
               .toList();
-      printLine(MoveForecast.describe(MoveForecast.read(client, speakers).effects(together, node)));
+      MoveForecast forecast = MoveForecast.read(client, speakers);
+      printLine(forecast.describe(together, forecast.effects(together, node)));
     }
     boolean moved =
         new AddressMover(client, progress, seconds)

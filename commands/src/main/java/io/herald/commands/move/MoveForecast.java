@@ -3,6 +3,7 @@ package io.herald.commands.move;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.SpreadShares;
 import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
@@ -10,6 +11,7 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
+import io.herald.model.report.DataPlane;
 import io.herald.model.report.RingReport;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
@@ -39,46 +41,68 @@ final class MoveForecast {
   private final Plan plan;
   private final ReportedChecks checks;
   private final Map<ServiceKey, Service> services;
+  private final Map<ServiceKey, List<Tree>> slices;
 
-  MoveForecast(Speakers speakers, Map<ServiceKey, Service> services) {
+  private MoveForecast(
+      Speakers speakers, Map<ServiceKey, Service> services, Map<ServiceKey, List<Tree>> slices) {
     this.speakers = speakers;
     this.services = services;
+    this.slices = slices;
     plan = speakers.plan();
     checks = new ReportedChecks(speakers);
   }
 
   /**
-   * Reads the Services. If the user may not list them, the forecast says that their ports are
-   * unknown.
+   * Reads the Services, and their EndpointSlices if Cilium uses DSR with Maglev. If the user may
+   * not list them, the forecast says what is unknown.
    */
   static MoveForecast read(HeraldClient client, Speakers speakers) throws AccessException {
     Map<ServiceKey, Service> services = new HashMap<>();
+    Map<ServiceKey, List<Tree>> slices = new HashMap<>();
     try {
       client.cluster().list("/api/v1/services").stream()
           .map(object -> StoredCluster.service(object.json()))
           .forEach(service -> services.put(service.key(), service));
+      if (new ReportedChecks(speakers).uses(DataPlane.CILIUM_DSR)) {
+        for (Tree slice : client.cluster().list("/apis/discovery.k8s.io/v1/endpointslices")) {
+          Tree metadata = slice.at("metadata");
+          var service =
+              new ServiceKey(
+                  metadata.text("namespace"),
+                  metadata.at("labels").text("kubernetes.io/service-name"));
+          slices.computeIfAbsent(service, key -> new ArrayList<>()).add(slice);
+        }
+      }
     } catch (AccessException e) {
       if (!e.isUnauthorizedOrForbidden()) {
         throw e;
       }
     }
-    return new MoveForecast(speakers, services);
+    return new MoveForecast(speakers, services, slices);
   }
 
   /**
-   * Returns the sentences that tell the user about these effects, with one for each kind of client.
+   * Returns the sentences that tell the user about the effects of moving these addresses, with one
+   * for each kind of client.
    */
-  static String describe(Collection<Effect> effects) {
+  String describe(Collection<IpAddress> addresses, Collection<Effect> effects) {
     Map<Kind, String> sentences = new EnumMap<>(Kind.class);
     effects.forEach(
         effect ->
             sentences.putIfAbsent(
                 effect.kind(),
                 Character.toUpperCase(effect.text().charAt(0)) + effect.text().substring(1) + "."));
-    sentences.putIfAbsent(
-        Kind.TCP,
-        "Open TCP connections survive the move, unless their client has reused the port of a"
-            + " connection that it never closed.");
+    boolean tcp =
+        addresses.stream()
+            .flatMap(address -> plan.assignment(address).stream())
+            .map(this::servicesOf)
+            .anyMatch(MoveEffects::mayUseTcp);
+    if (tcp || sentences.isEmpty()) {
+      sentences.putIfAbsent(
+          Kind.TCP,
+          "Open TCP connections survive the move, unless their client has reused the port of a"
+              + " connection that it never closed.");
+    }
     return String.join(" ", sentences.values());
   }
 
@@ -99,14 +123,21 @@ final class MoveForecast {
 
   private List<Effect> effects(Assignment planned, String from, String to) {
     return MoveEffects.of(
-        planned.services().stream().flatMap(key -> Stream.ofNullable(services.get(key))).toList(),
+        servicesOf(planned),
         MoveEffects.Route.between(
             side(from),
             side(to),
             planned.formerOwners().stream().map(this::side).toList(),
             planned.address().family(),
             planned.candidate(to).map(Candidate::links).orElse(LinkSelection.ALL),
-            isSpread(planned, from) && isSpread(planned, to)));
+            isSpread(planned, from) && isSpread(planned, to)),
+        service -> SliceHistory.of(slices.getOrDefault(service.key(), List.of())));
+  }
+
+  private List<Service> servicesOf(Assignment planned) {
+    return planned.services().stream()
+        .flatMap(key -> Stream.ofNullable(services.get(key)))
+        .toList();
   }
 
   private Side side(String node) {

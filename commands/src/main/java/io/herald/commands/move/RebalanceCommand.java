@@ -75,7 +75,9 @@ public final class RebalanceCommand extends ClusterSubcommand {
     }
     output.print(out(), "moves", rows);
     if (!allEffects.isEmpty() && output.isTable()) {
-      printLine(MoveForecast.describe(allEffects));
+      printLine(
+          forecast.describe(
+              moves.stream().flatMap(move -> move.addresses().stream()).toList(), allEffects));
     }
     return moves.isEmpty() || complete ? SUCCESS : PROBLEMS;
   }

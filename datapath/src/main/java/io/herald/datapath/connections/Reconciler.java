@@ -310,7 +310,7 @@ final class Reconciler {
 
   private void checkSupport(Map<String, SpeakerReport> reports, long now)
       throws InterruptedException {
-    if (!DataPlane.of(node, reports).allows(DataPlane.Feature.TCP_SURVIVAL)) {
+    if (DataPlane.of(node, reports).replacesKubeProxy()) {
       suspend(new WithoutKubeProxy());
     } else if (state instanceof Unchecked
         || state instanceof WithoutKubeProxy

@@ -8,7 +8,11 @@ import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumReport.Agent;
 import io.herald.model.report.DataPlane;
+import io.herald.model.report.ServiceProxies;
+import io.herald.model.report.ServiceProxies.Proxy;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.state.StateDocument.PodProbe;
 import java.time.Duration;
@@ -50,6 +54,9 @@ public final class ForwardingCheck {
   private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
   private boolean kubeProxyMissed;
   private boolean kubeProxyWasHealthy;
+  private CiliumReport cilium = CiliumReport.NONE;
+  private boolean agentMissed;
+  private boolean agentWasHealthy;
   private DataPlane dataPlane = DataPlane.KUBE_PROXY;
   private Optional<Long> kubeProxyRanAt = Optional.empty();
 
@@ -116,6 +123,18 @@ public final class ForwardingCheck {
     kubeProxyWasHealthy |= healthy;
   }
 
+  /**
+   * Records the result of one check of Cilium on this node. Like kube-proxy, its agent counts as
+   * down only after two failed checks in a row.
+   */
+  public void ciliumChecked(CiliumReport answer) {
+    boolean missed = answer.agent() == Agent.DOWN;
+    cilium =
+        new CiliumReport(answer.mode(), missed && !agentMissed ? cilium.agent() : answer.agent());
+    agentMissed = missed;
+    agentWasHealthy |= answer.agent() == Agent.HEALTHY;
+  }
+
   /** Sends the probes that are due, and returns the time until the next tick. */
   @SuppressWarnings("ReferenceEquality") // Topology.equals costs as much as an update.
   public Duration tick(long now) {
@@ -150,7 +169,8 @@ public final class ForwardingCheck {
         findings.refused(),
         dataPlane,
         verdict.filteredLinks(),
-        findings.unanswered(now));
+        findings.unanswered(now),
+        cilium);
   }
 
   /**
@@ -183,16 +203,21 @@ public final class ForwardingCheck {
               "the Service default/kubernetes has stopped answering through this node, but the node keeps its addresses, because no other node is known to work",
               "check the API server, and kube-proxy and the firewall on this node; if only this node is broken, run kubectl herald drain"));
     }
-    if (kubeProxyWasHealthy
-        && kubeProxy == KubeProxy.DOWN
-        && topology.reports().values().stream()
-            .noneMatch(report -> report.checks().kubeProxy() == KubeProxy.HEALTHY)) {
+    boolean replaced = topology.replacesKubeProxy();
+    boolean proxyFailed =
+        replaced
+            ? agentWasHealthy && cilium.agent() == Agent.DOWN
+            : kubeProxyWasHealthy && kubeProxy == KubeProxy.DOWN;
+    if (proxyFailed && ServiceProxies.of(topology.reports().values()).healthy().isEmpty()) {
+      String proxy = (replaced ? Proxy.CILIUM : Proxy.KUBE_PROXY).title();
       problems.add(
           Problem.degraded(
               ProblemCode.KUBE_PROXY_DOWN,
               topology.self(),
-              "its kube-proxy is no longer healthy, and neither is any other node's, so new Services and pods get no traffic",
-              "read the logs of kube-proxy; if you have removed it on purpose, restart the speakers"));
+              "its %s is no longer healthy, and neither is any other node's, so new Services and pods get no traffic"
+                  .formatted(proxy),
+              "read the logs of %s; if you have removed it on purpose, restart the speakers"
+                  .formatted(proxy)));
     }
     return problems;
   }

@@ -50,6 +50,11 @@ public record Topology(
     return new Topology(self, reports, nodes, plan, present);
   }
 
+  /** Returns whether Cilium forwards the Services on this node in place of kube-proxy. */
+  boolean replacesKubeProxy() {
+    return DataPlane.of(self, reports).replacesKubeProxy();
+  }
+
   boolean isUp(String node) {
     return node.equals(self) || nodes.status(node) == NodeStatus.UP;
   }
@@ -68,8 +73,7 @@ public record Topology(
    * drops and reports each of them, and Calico routes them in a loop until their TTL expires.
    */
   private List<ProbeTarget> targets() {
-    DataPlane own = CheckReport.KubeProxy.isReplaced(self, reports) ? DataPlane.CILIUM : dataPlane;
-    return !own.allows(DataPlane.Feature.NODE_FORWARDING_CHECK)
+    return replacesKubeProxy() || !dataPlane.allows(DataPlane.Feature.NODE_FORWARDING_CHECK)
         ? plan.probeTargets().stream().filter(target -> !target.apiServer()).toList()
         : plan.probeTargets();
   }

@@ -15,6 +15,10 @@ import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumReport.Agent;
+import io.herald.model.report.CiliumReport.Mode;
+import io.herald.model.report.DataPlane;
 import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.List;
@@ -532,6 +536,22 @@ class ForwardingCheckTest {
     assertThat(check.report(0).kubeProxy()).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"-, UNKNOWN", "+-, HEALTHY", "+--, DOWN", "--+, HEALTHY", "+-+-, HEALTHY"})
+  void ciliumAgent_isDownAfterTwoFailedHealthChecks(String checks, Agent expected) {
+    Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
+    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, 0, 0);
+
+    checks
+        .chars()
+        .forEach(
+            result ->
+                check.ciliumChecked(
+                    new CiliumReport(Mode.UNKNOWN, result == '+' ? Agent.HEALTHY : Agent.DOWN)));
+
+    assertThat(check.report(0).cilium().agent()).isEqualTo(expected);
+  }
+
   /** The checks are four minutes apart. */
   @ParameterizedTest
   @CsvSource({
@@ -590,7 +610,7 @@ class ForwardingCheckTest {
     SimulatedLan lan = new SimulatedLan(2, 1);
     lan.kubeProxyAnswers("n1", answer).kubeProxyAnswers("n2", answer).run(2);
 
-    assertThat(KubeProxy.isReplaced("n1", lan.reports())).isEqualTo(off);
+    assertThat(DataPlane.of("n1", lan.reports()).replacesKubeProxy()).isEqualTo(off);
   }
 
   @Nested

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.herald.health.forwarding.ProxyAnswer;
+import io.herald.health.probe.KubeProxyHealth.Answers;
+import io.herald.health.probe.KubeProxyHealth.Ports;
+import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumReport.Agent;
+import io.herald.model.report.CiliumReport.Mode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,11 +42,15 @@ class KubeProxyHealthTest {
     server.start();
     try {
       var closed = new InetSocketAddress("127.0.0.2", server.getAddress().getPort());
+      var both = List.of(closed, server.getAddress());
       var health =
           new KubeProxyHealth(
-              List.of(closed, server.getAddress()), List.of(), link::equals, TIMEOUT);
-
-      assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(answer);
+              new Ports(both, List.of(), both), link::equals, () -> Mode.DSR_WITH_MAGLEV, TIMEOUT);
+      var cilium =
+          link.equals("cilium_host")
+              ? new CiliumReport(Mode.DSR_WITH_MAGLEV, status == 200 ? Agent.HEALTHY : Agent.DOWN)
+              : CiliumReport.NONE;
+      assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(new Answers(answer, cilium));
     } finally {
       server.stop(0);
     }
@@ -52,9 +61,13 @@ class KubeProxyHealthTest {
     try (ServerSocket silent = new ServerSocket(0, 1, LOOPBACK)) {
       var address = new InetSocketAddress(LOOPBACK, silent.getLocalPort());
       var health =
-          new KubeProxyHealth(List.of(address), List.of(), link -> false, Duration.ofMillis(100));
+          new KubeProxyHealth(
+              new Ports(List.of(address), List.of(), List.of()),
+              link -> false,
+              () -> Mode.UNKNOWN,
+              Duration.ofMillis(100));
 
-      assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(ProxyAnswer.NONE);
+      assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(Answers.NONE);
     }
   }
 
@@ -72,8 +85,13 @@ class KubeProxyHealthTest {
       var closed = new InetSocketAddress("127.0.0.2", server.getLocalPort());
       var health =
           new KubeProxyHealth(
-              List.of(closed), List.of(metrics ? open : closed), link::equals, TIMEOUT);
-      assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(answer);
+              new Ports(List.of(closed), List.of(metrics ? open : closed), List.of()),
+              link::equals,
+              () -> Mode.UNKNOWN,
+              TIMEOUT);
+      assertThat(health.check().thenApply(Answers::kubeProxy))
+          .succeedsWithin(TIMEOUT)
+          .isEqualTo(answer);
     }
   }
 }

@@ -243,7 +243,7 @@ final class AlertsTest {
             .problem("RulesFailed", "warning", minute -> true)
             .fires(5, "HeraldNodeRulesFailed"),
         running("kube-proxy keeps crashing")
-            .problem("KubeProxyDown", "degraded", minute -> true)
+            .with("herald_service_proxy_down{failed_node=\"n2\"}", ALWAYS)
             .fires(10, "HeraldKubeProxyDown"),
         running("a speaker never started")
             .speaker("herald", "n2", minute -> false)

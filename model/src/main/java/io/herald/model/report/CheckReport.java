@@ -22,6 +22,7 @@ import java.util.Map;
  *     speakers' probes get none
  * @param unanswered the Service ports that have never answered this speaker's probes through their
  *     owners
+ * @param cilium the configuration and health of Cilium on the node
  */
 public record CheckReport(
     Result result,
@@ -31,7 +32,8 @@ public record CheckReport(
     List<ProbeTarget> refused,
     DataPlane dataPlane,
     List<String> filteredLinks,
-    List<UnansweredPort> unanswered) {
+    List<UnansweredPort> unanswered,
+    CiliumReport cilium) {
 
   public static final CheckReport NONE =
       new CheckReport(Result.NOT_RUN, KubeProxy.UNKNOWN, Map.of(), List.of());
@@ -89,16 +91,7 @@ public record CheckReport(
      * some speaker reports {@link #ABSENT}, none reports {@link #HEALTHY}, and the node's own
      * speaker does not report {@link #DOWN}. A node whose speaker has no result yet thus follows
      * the other nodes.
-     *
-     * @param reports the reports of all speakers, by node name
      */
-    public static boolean isReplaced(String node, Map<String, SpeakerReport> reports) {
-      SpeakerReport own = reports.get(node);
-      return own != null
-          && isReplaced(
-              own.checks(), reports.values().stream().map(SpeakerReport::checks).toList());
-    }
-
     static boolean isReplaced(CheckReport own, Collection<CheckReport> all) {
       return own.kubeProxy() != DOWN && !HEALTHY.isReportedIn(all) && ABSENT.isReportedIn(all);
     }
@@ -126,7 +119,7 @@ public record CheckReport(
     unanswered = List.copyOf(unanswered);
   }
 
-  /** Creates a report without {@linkplain #unanswered unanswered ports}. */
+  /** Creates a report without {@linkplain #unanswered unanswered ports} and without Cilium. */
   public CheckReport(
       Result result,
       KubeProxy kubeProxy,
@@ -143,7 +136,21 @@ public record CheckReport(
         refused,
         dataPlane,
         filteredLinks,
-        List.of());
+        List.of(),
+        CiliumReport.NONE);
+  }
+
+  public CheckReport withCilium(CiliumReport next) {
+    return new CheckReport(
+        result,
+        kubeProxy,
+        servedElsewhere,
+        silentPaths,
+        refused,
+        dataPlane,
+        filteredLinks,
+        unanswered,
+        next);
   }
 
   /**

@@ -16,15 +16,21 @@ public enum DataPlane {
   KUBE_PROXY("kube-proxy"),
   CALICO_EBPF("Calico's eBPF"),
   CILIUM("Cilium without kube-proxy"),
+  /** Like {@link #CILIUM}, but in the mode {@link CiliumReport.Mode#DSR_WITH_MAGLEV}. */
+  CILIUM_DSR("Cilium with DSR and Maglev"),
+
   /**
-   * Both Cilium and kube-proxy run on the node. Cilium may or may not translate a Service's packets
-   * before kube-proxy does, and Herald cannot see which.
+   * Both Cilium and kube-proxy run on the node. Cilium might still translate a Service's packets
+   * first, but the probes of the node rules then do not return, and Herald promises nothing that
+   * those probes have not confirmed.
    */
   CILIUM_AND_KUBE_PROXY("Cilium beside kube-proxy");
 
   /** Whether a feature works with a data plane. */
   public enum Support {
     YES,
+    /** The data plane provides the feature itself, under conditions that docs/limits.md lists. */
+    PARTLY,
     /**
      * The feature is turned on with this data plane, but may not work. Code that needs it to work
      * must check {@link #guarantees}.
@@ -40,36 +46,56 @@ public enum DataPlane {
    */
   public enum Feature {
     TCP_SURVIVAL(
-        "Keeping TCP connections in a move", Support.YES, Support.YES, Support.NO, Support.MAYBE),
+        "Keeping TCP connections in a move",
+        Support.YES,
+        Support.YES,
+        Support.NO,
+        Support.PARTLY,
+        Support.YES),
     UDP_CONTINUATION(
         "Continuing UDP flows after a move",
         Support.YES,
         Support.MAYBE,
-        Support.MAYBE,
-        Support.MAYBE),
+        Support.YES,
+        Support.YES,
+        Support.YES),
     RESETS(
         "Resetting the connections of a dead announcing node",
         Support.YES,
         Support.MAYBE,
         Support.NO,
-        Support.MAYBE),
+        Support.NO,
+        Support.YES),
     SKIPPING_PODS(
-        "Skipping dead and silent pods", Support.YES, Support.NO, Support.NO, Support.MAYBE),
+        "Skipping dead and silent pods",
+        Support.YES,
+        Support.NO,
+        Support.NO,
+        Support.NO,
+        Support.YES),
     COUNTING(
-        "Counting connections for drain --wait", Support.YES, Support.NO, Support.NO, Support.NO),
+        "Counting connections for drain --wait",
+        Support.YES,
+        Support.NO,
+        Support.NO,
+        Support.NO,
+        Support.YES),
     NODE_FORWARDING_CHECK(
         "Detecting a node that forwards nothing",
         Support.YES,
         Support.NO,
         Support.NO,
-        Support.MAYBE),
-    SPREADING("Spreading", Support.YES, Support.MAYBE, Support.NO, Support.MAYBE),
-    ADDRESS_RULES(
-        "Ping, virtual MAC addresses and gateways",
+        Support.NO,
+        Support.YES),
+    SPREADING("Spreading", Support.YES, Support.MAYBE, Support.NO, Support.NO, Support.YES),
+    PING_AND_VIRTUAL_MACS(
+        "Ping and virtual MAC addresses",
         Support.YES,
         Support.MAYBE,
-        Support.NO,
-        Support.MAYBE);
+        Support.YES,
+        Support.YES,
+        Support.YES),
+    GATEWAYS("Gateways", Support.YES, Support.MAYBE, Support.NO, Support.NO, Support.MAYBE);
 
     private final String title;
 
@@ -93,8 +119,8 @@ public enum DataPlane {
   }
 
   /**
-   * Returns the data plane of a node. A speaker cannot tell by itself whether Cilium has replaced
-   * kube-proxy, so that follows from the reports of all speakers.
+   * Returns the data plane of a node. If its speaker cannot read Cilium's configuration, the
+   * reports of all speakers show whether Cilium has replaced kube-proxy.
    */
   public static DataPlane of(String node, Map<String, SpeakerReport> reports) {
     SpeakerReport own = reports.get(node);
@@ -107,7 +133,30 @@ public enum DataPlane {
    * Returns the data plane of the node that reports {@code own}, given the reports of all nodes.
    */
   public static DataPlane of(CheckReport own, Collection<CheckReport> all) {
-    return KubeProxy.isReplaced(own, all) ? CILIUM : own.dataPlane();
+    return switch (own.cilium().mode()) {
+      case DSR_WITH_MAGLEV -> CILIUM_DSR;
+      case REPLACES_KUBE_PROXY -> CILIUM;
+      case BESIDE_KUBE_PROXY, UNKNOWN -> KubeProxy.isReplaced(own, all) ? CILIUM : own.dataPlane();
+    };
+  }
+
+  /**
+   * Returns whether a node's conntrack table is known to have the connections of Services. Beside
+   * Cilium, that needs evidence that kube-proxy forwards them: Cilium's configuration, or a probe
+   * of the node rules that has returned.
+   */
+  public static boolean tracksConnections(String node, Map<String, SpeakerReport> reports) {
+    DataPlane plane = of(node, reports);
+    SpeakerReport own = reports.get(node);
+    return own != null && plane == CILIUM_AND_KUBE_PROXY
+        ? own.checks().cilium().mode() == CiliumReport.Mode.BESIDE_KUBE_PROXY
+            || own.rings().stream().anyMatch(ring -> !ring.nodes().isEmpty())
+        : plane.allows(Feature.COUNTING);
+  }
+
+  /** Returns whether Cilium forwards the Services in place of kube-proxy. */
+  public boolean replacesKubeProxy() {
+    return this == CILIUM || this == CILIUM_DSR;
   }
 
   public Support support(Feature feature) {

@@ -9,12 +9,16 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumReport.Agent;
+import io.herald.model.report.CiliumReport.Mode;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.SpeakerReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +35,8 @@ public record ReportEntry(
     String forwarding,
     String kubeProxy,
     String dataPlane,
+    String ciliumMode,
+    String ciliumAgent,
     List<Interface> interfaces) {
 
   public record Interface(
@@ -50,6 +56,8 @@ public record ReportEntry(
         report.checks().result().label(),
         report.checks().kubeProxy().label(),
         report.checks().dataPlane().label(),
+        report.checks().cilium().mode().label(),
+        report.checks().cilium().agent().label(),
         report.links().stream().map(ReportEntry::entry).toList());
   }
 
@@ -96,22 +104,21 @@ public record ReportEntry(
    */
   public CheckReport checks() {
     return new CheckReport(
-        Stream.of(Result.values())
-            .filter(result -> result.label().equals(forwarding))
-            .findAny()
-            .orElse(Result.NOT_RUN),
-        Stream.of(KubeProxy.values())
-            .filter(proxy -> proxy.label().equals(kubeProxy))
-            .findAny()
-            .orElse(KubeProxy.UNKNOWN),
+        labelled(Result.values(), Result::label, forwarding).orElse(Result.NOT_RUN),
+        labelled(KubeProxy.values(), KubeProxy::label, kubeProxy).orElse(KubeProxy.UNKNOWN),
         Map.of(),
         List.of(),
         List.of(),
-        Stream.of(DataPlane.values())
-            .filter(plane -> plane.label().equals(dataPlane))
-            .findAny()
-            .orElse(DataPlane.KUBE_PROXY),
-        List.of());
+        labelled(DataPlane.values(), DataPlane::label, dataPlane).orElse(DataPlane.KUBE_PROXY),
+        List.of(),
+        List.of(),
+        new CiliumReport(
+            labelled(Mode.values(), Mode::label, ciliumMode).orElse(Mode.UNKNOWN),
+            labelled(Agent.values(), Agent::label, ciliumAgent).orElse(Agent.UNKNOWN)));
+  }
+
+  private static <T> Optional<T> labelled(T[] values, Function<T, String> label, String wanted) {
+    return Stream.of(values).filter(value -> label.apply(value).equals(wanted)).findAny();
   }
 
   private static MacAddress mac(String text) {

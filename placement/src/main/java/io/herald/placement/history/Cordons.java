@@ -2,6 +2,7 @@ package io.herald.placement.history;
 
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
+import io.herald.model.report.CiliumReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Cordon;
@@ -27,7 +28,8 @@ public final class Cordons {
   /**
    * Returns the snapshot with a {@link Cordon} on each cordoned node, so that placement moves the
    * node's addresses away. A cordon is ignored unless the node has confirmed that its nftables
-   * rules can pass packets to other nodes, because a move would otherwise cut open connections.
+   * rules can pass packets to other nodes, or it uses Cilium's DSR with Maglev. Any move would
+   * otherwise cut open connections.
    */
   public ClusterSnapshot addTo(
       ClusterSnapshot snapshot, Plan plan, Collection<SpeakerReport> speakers) {
@@ -45,7 +47,10 @@ public final class Cordons {
     Map<String, Node> nodes = new HashMap<>(snapshot.nodes());
     for (SpeakerReport speaker : speakers) {
       Cordon cordon = byNode.get(speaker.node());
-      if (cordon != null && speaker.rings().stream().anyMatch(ring -> !ring.nodes().isEmpty())) {
+      boolean mayKeepConnections =
+          speaker.rings().stream().anyMatch(ring -> !ring.nodes().isEmpty())
+              || speaker.checks().cilium().mode() == CiliumReport.Mode.DSR_WITH_MAGLEV;
+      if (cordon != null && mayKeepConnections) {
         nodes.computeIfPresent(speaker.node(), (name, node) -> node.withCordon(cordon));
       }
     }

@@ -2,6 +2,7 @@ package io.herald.placement.history;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
+import io.herald.model.report.ServiceProxies;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Node;
@@ -26,11 +27,11 @@ public final class ObservedNodes {
   private final Map<String, List<Link>> links = new HashMap<>();
 
   private final NetworkGrace grace = new NetworkGrace();
-  private final KubeProxyOutages kubeProxies = new KubeProxyOutages();
+  private final ProxyOutages proxies = new ProxyOutages();
 
   /**
    * Returns the snapshot in which each Node has its failed health check, its last known interfaces
-   * and, if its kube-proxy is down, the addresses that it still forwards. A {@code
+   * and, if its service proxy is down, the addresses that it still serves. A {@code
    * NetworkUnavailable} condition that has only just appeared is removed.
    *
    * @param reported the interfaces in the speakers' reports, by node
@@ -46,7 +47,7 @@ public final class ObservedNodes {
     links.putAll(reported);
     links.keySet().retainAll(snapshot.nodes().keySet());
     grace.retain(snapshot.nodes().keySet());
-    Map<String, Set<IpAddress>> frozen = kubeProxies.update(snapshot, speakers);
+    Map<String, Set<IpAddress>> frozen = proxies.update(snapshot, ServiceProxies.of(speakers), now);
     Map<String, Node> nodes = new HashMap<>(snapshot.nodes());
     nodes.replaceAll(
         (name, node) ->

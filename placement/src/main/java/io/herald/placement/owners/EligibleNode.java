@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     NodeHealth#isNotReady}
  * @param cordoned whether the node has a {@link Cordon}. A cordon only breaks ties between nodes of
  *     equal rank, so that no address moves back when the node is uncordoned
- * @param frozenRules whether the node's kube-proxy is down and the node does not own the address
- *     yet
+ * @param frozenRules whether the node's service proxy is down, unless the node owns the address and
+ *     its rules for it are still correct
  * @param servableServices how many of the Services at the address the node can serve
  * @param terminatingServices how many of those Services have {@code externalTrafficPolicy: Local}
  *     and only terminating pods on the node

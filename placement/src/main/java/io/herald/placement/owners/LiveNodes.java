@@ -12,6 +12,7 @@ import io.herald.model.report.IpConnectivity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class LiveNodes {
    *
    * @param subnets the nodes' subnets that contain the address
    * @param holders the nodes that have the address configured on an interface
-   * @param frozen the nodes whose kube-proxy is down, except for the address's owner
+   * @param frozen the nodes that rank lower because their service proxy is down
    * @param unreachedOwner the address's owner if the other nodes may never have reached it; see
    *     {@link UnreachedLinks}
    */
@@ -120,15 +121,15 @@ final class LiveNodes {
   }
 
   /**
-   * Returns the nodes that rank lower for the address because their kube-proxy is down. The
-   * address's current owner is not included: the rules that its kube-proxy has written still work,
-   * so it keeps the address.
+   * Returns the nodes that rank lower for the address because their service proxy is down. The
+   * address's owner is left out for as long as the rules that its proxy has written still work.
    */
   private Set<String> frozenFor(IpAddress address) {
-    Optional<Assignment> before = previous.assignment(address);
-    return health.withFrozenRules().stream()
-        .filter(node -> before.filter(planned -> planned.isOwnedBy(node)).isEmpty())
-        .collect(Collectors.toSet());
+    Set<String> frozen = new HashSet<>(health.withFrozenRules());
+    ownerOf(address)
+        .filter(owner -> !health.withoutRulesFor(address).contains(owner))
+        .ifPresent(frozen::remove);
+    return frozen;
   }
 
   private Optional<String> ownerOf(IpAddress address) {

@@ -5,12 +5,17 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.DataPlane.Feature;
 import io.herald.model.report.RingReport;
+import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +25,8 @@ import java.util.stream.Stream;
  * address.
  */
 public final class MoveEffects {
+
+  private static final String CUTS = "moving cuts the open connections: ";
 
   /** The kinds of clients that are disturbed when an address moves to another node. */
   public enum Kind {
@@ -103,8 +110,38 @@ public final class MoveEffects {
       return new Route(from.dataPlane(), to.dataPlane(), Optional.of(obstacle), false);
     }
 
+    private boolean usesMaglev() {
+      return from == DataPlane.CILIUM_DSR && to == DataPlane.CILIUM_DSR;
+    }
+
     private Optional<DataPlane> lacking(Feature feature) {
       return Stream.of(to, from).filter(plane -> !plane.guarantees(feature)).findFirst();
+    }
+  }
+
+  /**
+   * What is known about the past of a Service's pods. With Cilium's DSR and Maglev, the new owner
+   * hashes every open connection over the present pods. It therefore finds the right pod only for a
+   * connection that was opened after they last changed.
+   *
+   * @param sameForAllConnections whether every open connection would be given the pod that it has
+   * @param changedAt when the pods last changed, if that is known
+   */
+  public record PodStability(boolean sameForAllConnections, Optional<Instant> changedAt) {
+
+    /**
+     * Returns what follows from the present endpoints alone. Only with a single pod can no
+     * connection get another one.
+     */
+    public static PodStability of(Endpoints endpoints) {
+      List<ReadyPods> ready = endpoints.readyPods();
+      boolean single =
+          endpoints.unreadyPods().isEmpty()
+              && endpoints.terminatingPods().isEmpty()
+              && !ready.isEmpty()
+              && ready.stream().mapToInt(ReadyPods::size).sum()
+                  == ready.stream().map(ReadyPods::family).distinct().count();
+      return new PodStability(single, Optional.empty());
     }
   }
 
@@ -117,13 +154,14 @@ public final class MoveEffects {
    * @param services all Services that share the address
    * @param route the data planes of the old and the new owner, and whether the new owner can pass
    *     packets to the old one
+   * @param pods is asked only if both nodes use Cilium's DSR with Maglev
    */
-  public static List<Effect> of(Collection<Service> services, Route route) {
+  public static List<Effect> of(
+      Collection<Service> services, Route route, Function<Service, PodStability> pods) {
     List<Effect> effects = new ArrayList<>();
-    boolean unknown =
-        services.isEmpty() || services.stream().anyMatch(MoveEffects::hasUnknownPorts);
-    if (unknown || uses(services, "TCP")) {
-      tcp(route).ifPresent(text -> effects.add(new Effect(Kind.TCP, text)));
+    if (mayUseTcp(services)) {
+      (route.usesMaglev() ? tcpWithMaglev(services, pods) : tcp(route))
+          .ifPresent(text -> effects.add(new Effect(Kind.TCP, text)));
     }
     if (uses(services, "UDP") && !route.spread()) {
       effects.add(new Effect(Kind.UDP, udp(route)));
@@ -134,7 +172,7 @@ public final class MoveEffects {
     if (services.stream().anyMatch(Service::clientAffinity) && !route.spread()) {
       effects.add(new Effect(Kind.AFFINITY, "clients with session affinity may get another pod"));
     }
-    if (unknown) {
+    if (hasUnknownPorts(services)) {
       effects.add(
           new Effect(
               Kind.UNKNOWN,
@@ -150,16 +188,36 @@ public final class MoveEffects {
 
   private static Optional<String> tcp(Route route) {
     return route
-        .obstacle()
-        .map(why -> "moving cuts the open connections: " + why)
-        .or(
-            () ->
-                route
-                    .lacking(Feature.TCP_SURVIVAL)
-                    .map(
-                        plane ->
-                            "moving may cut the open connections, because the data plane is %s (docs/limits.md#data-planes)"
-                                .formatted(plane.title())));
+        .lacking(Feature.TCP_SURVIVAL)
+        .filter(DataPlane::replacesKubeProxy)
+        .map(
+            unused ->
+                "Cilium replaces kube-proxy, and does not use DSR with Maglev (docs/cilium.md)")
+        .or(route::obstacle)
+        .map(why -> CUTS + why);
+  }
+
+  private static Optional<String> tcpWithMaglev(
+      Collection<Service> services, Function<Service, PodStability> pods) {
+    if (services.stream().anyMatch(Service::localTrafficOnly)) {
+      return Optional.of(CUTS + "with externalTrafficPolicy: Local, the new node uses other pods");
+    }
+    List<PodStability> changed =
+        services.stream().map(pods).filter(past -> !past.sameForAllConnections()).toList();
+    if (changed.isEmpty() && !services.isEmpty()) {
+      return Optional.empty();
+    }
+    String when =
+        changed.stream().allMatch(past -> past.changedAt().isPresent())
+            ? changed.stream()
+                .flatMap(past -> past.changedAt().stream())
+                .max(Comparator.naturalOrder())
+                .map(time -> ", at " + time)
+                .orElse("")
+            : "";
+    return Optional.of(
+        "moving keeps the connections that were opened after the pods last changed%s, and can reset older ones (docs/cilium.md)"
+            .formatted(when));
   }
 
   private static String udp(Route route) {
@@ -176,9 +234,16 @@ public final class MoveEffects {
         .anyMatch(port -> port.protocol().equals(protocol));
   }
 
-  private static boolean hasUnknownPorts(Service service) {
+  /** Returns whether these Services have a TCP port, or ports that Herald does not know. */
+  public static boolean mayUseTcp(Collection<Service> services) {
+    return hasUnknownPorts(services) || uses(services, "TCP");
+  }
+
+  private static boolean hasUnknownPorts(Collection<Service> services) {
     // Herald does not read the ports of a Service of which it only announces the externalIPs.
-    return service.exposure().ports().isEmpty()
-        || service.exposure().ports().size() >= Exposure.MAX_PORTS;
+    return services.isEmpty()
+        || services.stream()
+            .map(service -> service.exposure().ports().size())
+            .anyMatch(ports -> ports == 0 || ports >= Exposure.MAX_PORTS);
   }
 }

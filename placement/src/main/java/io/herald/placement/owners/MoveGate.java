@@ -4,6 +4,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.owners.MoveEffects.Effect;
 import java.util.ArrayList;
@@ -50,12 +51,14 @@ final class MoveGate {
 
   private final Map<String, SpeakerReport> reachable = new HashMap<>();
   private final Set<String> speakers;
+  private final ClusterSnapshot snapshot;
   private final Plan previous;
   private final Set<ServiceKey> withoutClients;
   private final Map<String, MoveEffects.Side> sides = new HashMap<>();
 
   MoveGate(PlacementInput input) {
     speakers = input.speakers().stream().map(SpeakerReport::node).collect(Collectors.toSet());
+    snapshot = input.snapshot();
     previous = input.previous();
     withoutClients = input.pods().starting();
     input.speakers().stream()
@@ -128,7 +131,8 @@ final class MoveGate {
                 .toList(),
             address.address().family(),
             target.links(),
-            address.isSpread()));
+            address.isSpread()),
+        service -> MoveEffects.PodStability.of(snapshot.endpointsOf(service.key())));
   }
 
   /** Returns whether the node counts as having a live speaker, even if that is unreachable. */

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
  *       Service's condition {@code Announced} becomes {@code False}.
  *   <li>A Node's condition {@code Ready} is {@code Unknown}. The node then ranks lower, which is
  *       the backstop for failures that no check detects.
- *   <li>A node's kube-proxy is down. The node keeps its addresses, but ranks lower for others.
+ *   <li>A node's service proxy is down. The node keeps an address until its pods change, and ranks
+ *       lower for all others.
  * </ul>
  */
 public final class NodeHealth {
@@ -63,7 +64,7 @@ public final class NodeHealth {
   }
 
   /**
-   * Returns the nodes whose kube-proxy is down. The rules that kube-proxy has written there still
+   * Returns the nodes whose service proxy is down. The rules that it has written there still
    * forward traffic, but are not updated when Services or endpoints change.
    */
   public Set<String> withFrozenRules() {
@@ -71,8 +72,8 @@ public final class NodeHealth {
   }
 
   /**
-   * Returns the nodes that have no kube-proxy rules for the address, and so cannot forward its
-   * traffic. Their kube-proxy went down before a Service got the address.
+   * Returns the nodes that have no correct rules for the address. Their service proxy went down
+   * before a Service got the address, or before that Service's pods changed.
    */
   public Set<String> withoutRulesFor(IpAddress address) {
     return frozenRules.keySet().stream()

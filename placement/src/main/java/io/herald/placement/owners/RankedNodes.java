@@ -23,7 +23,7 @@ final class RankedNodes {
    *       nodes reach it.
    *   <li>It is not shutting down, its kubelet reports, and it is neither excluded nor retiring;
    *       see {@link NodeRank}.
-   *   <li>Its kube-proxy runs, or it owns the address already.
+   *   <li>Its service proxy runs, or it owns the address and its rules for it are still correct.
    *   <li>It has ready pods, and not only terminating ones, for Services with {@code
    *       externalTrafficPolicy: Local}.
    *   <li>It has ready pods for Services with {@code trafficDistribution: PreferSameNode}.
@@ -199,6 +199,9 @@ final class RankedNodes {
       return "which is retiring";
     } else if (eligible.availability().isExcluded()) {
       return "which is excluded by herald drain or by its label";
+    }
+    if (eligible.frozenRules() && !all.get(0).frozenRules()) {
+      return "whose kube-proxy or Cilium agent is down, so that it does not know the present pods";
     }
     if (eligible.terminatingServices() > 0) {
       return "whose pods are terminating, or lack some of the ports";

@@ -2,6 +2,7 @@ package io.herald.placement.owners;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.model.net.Hashes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
@@ -12,10 +13,14 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.CiliumReport;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.testing.ServiceBuilder;
 import io.herald.placement.history.ObservedNodes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,6 +46,7 @@ class UnhealthyNodesTest {
   private final Map<String, NodeFailure> failures = new HashMap<>();
   private final Set<String> missingSpeakers = new HashSet<>();
   private final List<SpeakerReport> away = new ArrayList<>();
+  private long now;
 
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -194,6 +200,80 @@ class UnhealthyNodesTest {
     assertThat(site.owner("192.168.1.211")).isEqualTo(ownerOfNew);
   }
 
+  /**
+   * Each word is one step of five seconds. It has the state of the proxy on the owner, + or -, and
+   * the ready pods. A pod is named after its node, and runs on "c" if it has a digit for a name.
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the pods stay,                         false, +ab -ab -ab -ab -ab,         a",
+    "a pod is added,                        false, +ab -ab -ab1 -ab1 -ab1,      a",
+    "a pod is replaced,                     false, +ab -ab -a1 -a1,             b",
+    "it was replaced before we noticed,     false, +ab +ab +ab +a1 -a1 -a1,     b",
+    "it was replaced long before,           false, +ab +a1 +a1 +a1 -a1 -a1 -a1, a",
+    "the proxy is back in time,             false, +ab -ab -a1 +a1 +a1,         a",
+    "the pod is back in time,               false, +ab -ab -a -ab -ab,          a",
+    "the first pod becomes ready,           false, + - -a -a,                   b",
+    "another node's pod is replaced: Local, true,  +ab -ab -a1 -a1 -a1,         a"
+  })
+  void ownerWhoseProxyIsDown_losesTheAddress_whenItsRulesAreOutdated(
+      String name, boolean local, String steps, String owner) {
+    for (boolean cilium : List.of(false, true)) {
+      given("abc", null, null, "live", null);
+      var builder = ServiceBuilder.service("s").ingress(VIP);
+      site.service(local ? builder.local() : builder, VIP);
+      now += Duration.ofMinutes(1).toNanos();
+
+      for (String step : (steps.split(" ", -1)[0] + " ").repeat(3).concat(steps).split(" ", -1)) {
+        site.speakers.replaceAll(
+            (node, report) ->
+                report.withChecks(
+                    Optional.empty(), proxy(cilium, !node.equals("a") || step.startsWith("+"))));
+        site.endpoints.put(builder.build().key(), pods(step.substring(1)));
+        now += Duration.ofSeconds(5).toNanos();
+        place();
+      }
+
+      assertThat(site.owner(VIP)).as("with Cilium: %s", cilium).isEqualTo(owner);
+    }
+  }
+
+  private static CheckReport proxy(boolean cilium, boolean healthy) {
+    KubeProxy kubeProxy = healthy ? KubeProxy.HEALTHY : KubeProxy.DOWN;
+    var report =
+        new CheckReport(
+            CheckReport.Result.UNKNOWN, cilium ? KubeProxy.ABSENT : kubeProxy, Map.of(), List.of());
+    return cilium
+        ? report.withCilium(
+            new CiliumReport(
+                CiliumReport.Mode.UNKNOWN,
+                healthy ? CiliumReport.Agent.HEALTHY : CiliumReport.Agent.DOWN))
+        : report;
+  }
+
+  private static Endpoints pods(String names) {
+    var pods =
+        names
+            .chars()
+            .mapToObj(
+                name ->
+                    new ReadyPods.Pod(
+                        IpAddress.parse("10.0.0." + name),
+                        Hashes.name(Character.isDigit(name) ? "c" : Character.toString(name))))
+            .toList();
+    var nodes = new TreeSet<>(List.of("a", "b", "c"));
+    return new Endpoints(
+        true,
+        nodes,
+        nodes,
+        Map.of(),
+        pods.isEmpty() ? List.of() : List.of(new ReadyPods(pods, Map.of(), false)),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        false);
+  }
+
   @Test
   void addressGoesToAnotherService_aNodeWithoutKubeProxyHasNoRulesForIt() {
     site.speakers.replaceAll(
@@ -237,7 +317,7 @@ class UnhealthyNodesTest {
       @Nullable String unknown,
       String speaker,
       @Nullable String claim) {
-    site.servingOn("s", names(pods)).service(ServiceBuilder.service("s").local(), VIP);
+    site.servingOn("s", names(pods)).service(ServiceBuilder.service("s").local().ingress(VIP), VIP);
     List<Candidate> candidates =
         Stream.of("a", "b", "c")
             .map(node -> new Candidate(node, LinkSelection.of(List.of("eth0"))))
@@ -270,7 +350,7 @@ class UnhealthyNodesTest {
     site.speakers.forEach((node, report) -> links.put(node, report.links()));
     site.nodes.putAll(
         observed
-            .addTo(site.input().snapshot(), links, failures, site.speakers.values(), 0)
+            .addTo(site.input().snapshot(), links, failures, site.speakers.values(), now)
             .nodes());
     site.missing.clear();
     site.missing.addAll(missingSpeakers);

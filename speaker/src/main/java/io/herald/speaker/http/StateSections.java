@@ -323,7 +323,7 @@ public final class StateSections {
 
   private static Optional<Map<IpAddress, Long>> connections(
       String node, SpeakerState speakerState, Optional<Wire> wire) {
-    if (!DataPlane.of(node, speakerState.cluster().speakers()).allows(DataPlane.Feature.COUNTING)) {
+    if (!DataPlane.tracksConnections(node, speakerState.cluster().speakers())) {
       return Optional.empty();
     }
     Set<IpAddress> addresses =

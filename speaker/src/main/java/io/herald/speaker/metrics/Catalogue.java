@@ -286,6 +286,11 @@ public final class Catalogue {
           "1 for each other node whose speaker is missing, by cause: node (it is down), speaker (it has failed) or update",
           "failed_node",
           "cause");
+  public static final Metric PROXY_DOWN =
+      ANNOUNCING.gauge(
+          "herald_service_proxy_down",
+          "1 for each node whose kube-proxy, or Cilium agent in its place, is not healthy",
+          "failed_node");
   public static final Metric UPDATE_WAITING =
       ANNOUNCING.gauge(
           "herald_update_waiting",

@@ -24,9 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Exports the metrics {@code herald_problems}, {@code herald_speaker_missing} and {@code
- * herald_update_waiting}. They cover the problems that this speaker's own components report, and
- * the failures of nodes and speakers that it can detect without querying the other speakers.
+ * Exports the metrics {@code herald_problems}, {@code herald_speaker_missing}, {@code
+ * herald_service_proxy_down} and {@code herald_update_waiting}. They cover the problems that this
+ * speaker's own components report, and the failures of nodes and speakers that it can detect
+ * without querying the other speakers.
  */
 public final class ProblemMetrics {
 
@@ -76,7 +77,7 @@ public final class ProblemMetrics {
     registrar.series(
         Catalogue.LISTED_PROBLEMS,
         series ->
-            Stream.concat(componentProblems.get().stream(), nodeProblems(ownView()).stream())
+            problems()
                 .collect(
                     Collectors.groupingBy(
                         problem -> List.of(problem.code(), problem.severity().toString()),
@@ -88,9 +89,21 @@ public final class ProblemMetrics {
         Catalogue.MISSING_SPEAKERS,
         series -> missingSpeakers().forEach((name, cause) -> series.add(1, name, cause)));
     registrar.series(
+        Catalogue.PROXY_DOWN,
+        series ->
+            problems()
+                .filter(problem -> problem.is(ProblemCode.KUBE_PROXY_DOWN))
+                .map(Problem::subject)
+                .distinct()
+                .forEach(name -> series.add(1, name)));
+    registrar.series(
         Catalogue.UPDATE_WAITING,
         series ->
             scheduledNodes(pods.get().awaited().stream()).forEach(name -> series.add(1, name)));
+  }
+
+  private Stream<Problem> problems() {
+    return Stream.concat(componentProblems.get().stream(), nodeProblems(ownView()).stream());
   }
 
   private static Stream<String> scheduledNodes(Stream<PodList.Pod> pods) {

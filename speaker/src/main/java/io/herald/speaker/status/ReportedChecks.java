@@ -3,11 +3,12 @@ package io.herald.speaker.status;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport;
-import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.DataPlane.Feature;
 import io.herald.model.report.DataPlane.Support;
+import io.herald.model.report.ServiceProxies;
+import io.herald.model.report.ServiceProxies.Proxy;
 import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,10 @@ import java.util.stream.Stream;
 public final class ReportedChecks {
 
   private static final int MAX_NAMED = 5;
+
+  private static final String CILIUM_ADVICE =
+      " With Cilium's settings loadBalancer.mode=dsr and loadBalancer.algorithm=maglev, most"
+          + " connections survive a move (docs/cilium.md).";
 
   private final SortedMap<String, CheckReport> reports = new TreeMap<>();
 
@@ -47,10 +52,11 @@ public final class ReportedChecks {
   /**
    * Returns a note for the user if the forwarding check cannot tell whether some nodes forward
    * traffic. This is a note and not a problem, because it is normal in some clusters, such as those
-   * with one node.
+   * with one node. Where Cilium replaces kube-proxy, {@link #dataPlaneNotes} says so instead.
    */
   public Optional<String> note() {
-    List<String> unknown = unknown();
+    List<String> unknown =
+        unknown().stream().filter(node -> !dataPlane(node).replacesKubeProxy()).toList();
     if (unknown.isEmpty()) {
       return Optional.empty();
     }
@@ -64,27 +70,26 @@ public final class ReportedChecks {
             + " clusterCIDR to the pod network.");
   }
 
-  /**
-   * Returns a problem for each node whose kube-proxy is down. If no node has a healthy kube-proxy,
-   * the cluster is assumed to run without one, and the list is empty.
-   */
+  /** Returns a problem for each node whose service proxy is down while another node's works. */
   public List<Problem> kubeProxies() {
-    return nodes(report -> report.kubeProxy() == KubeProxy.HEALTHY).isEmpty()
-        ? List.of()
-        : nodes(report -> report.kubeProxy().isMissing()).stream()
-            .map(this::kubeProxyDown)
-            .toList();
+    return ServiceProxies.of(reports).down().entrySet().stream()
+        .map(down -> proxyDown(down.getKey(), down.getValue()))
+        .toList();
   }
 
-  private Problem kubeProxyDown(String node) {
-    String proxy =
-        reports.get(node).dataPlane() == DataPlane.CALICO_EBPF ? "calico-node" : "kube-proxy";
+  private static Problem proxyDown(String node, Proxy proxy) {
     return Problem.degraded(
         ProblemCode.KUBE_PROXY_DOWN,
         node,
-        "its %s is not healthy, so it gets no new addresses".formatted(proxy),
-        "read the logs of %s on that node, and check that it serves /healthz on TCP port 10256"
-            .formatted(proxy));
+        "its %s is not healthy, so it gets no new addresses, and loses those whose pods change"
+            .formatted(proxy.title()),
+        "read the logs of %s on that node, and check that it serves /healthz on TCP port %d"
+            .formatted(proxy.title(), proxy.healthPort()));
+  }
+
+  /** Returns whether any node has this data plane. */
+  public boolean uses(DataPlane plane) {
+    return reports.keySet().stream().anyMatch(node -> dataPlane(node) == plane);
   }
 
   public DataPlane dataPlane(String node) {
@@ -99,17 +104,18 @@ public final class ReportedChecks {
     return reports.keySet().stream()
         .map(this::dataPlane)
         .distinct()
-        .filter(plane -> plane != DataPlane.KUBE_PROXY)
+        .filter(plane -> plane == DataPlane.CALICO_EBPF || plane.replacesKubeProxy())
         .map(
             plane ->
-                "Note: the data plane is %s (docs/limits.md#data-planes).%s%s"
+                "Note: the data plane is %s (docs/limits.md#data-planes).%s%s%s"
                     .formatted(
                         plane.title(),
                         features(plane, Support.NO, "These features are off"),
                         features(
                             plane,
                             Support.MAYBE,
-                            "These features may not work, so Herald does not rely on them")))
+                            "These features may not work, so Herald does not rely on them"),
+                        plane == DataPlane.CILIUM ? CILIUM_ADVICE : ""))
         .toList();
   }
 

@@ -138,5 +138,6 @@ class ProblemMetricsTest {
         .containsExactlyInAnyOrder(
             "{code=\"DuplicateMAC\",severity=\"error\"}",
             "{code=\"KubeProxyDown\",severity=\"degraded\"}");
+    assertThat(series(Catalogue.PROXY_DOWN)).containsExactly("{failed_node=\"n2\"}");
   }
 }
