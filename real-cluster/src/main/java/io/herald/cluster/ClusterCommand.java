@@ -51,6 +51,9 @@ import picocli.CommandLine.Parameters;
       FaultCommands.Repair.class,
       FaultCommands.Reset.class,
       FaultCommands.Restart.class,
+      ClusterCommand.Stop.class,
+      ClusterCommand.Start.class,
+      ClusterCommand.SetCilium.class,
       ApiCommand.class,
       ClusterCommand.Writes.class,
       ClusterCommand.Load.class,
@@ -73,6 +76,15 @@ public final class ClusterCommand implements Callable<Integer> {
       defaultValue = "iptables",
       description = "kube-proxy's mode: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private ProxyMode proxy = ProxyMode.iptables;
+
+  @Option(
+      names = "--network",
+      paramLabel = "PLUGIN",
+      description =
+          "plain (the default): bridges, routes and kube-proxy; cilium: the real Cilium without"
+              + " kube-proxy; cilium-dsr: the same with native routing, DSR and Maglev;"
+              + " cilium-kube-proxy: Cilium beside kube-proxy. Cilium is built once, which needs Go")
+  private Network network = Network.PLAIN;
 
   @Option(
       names = "--image",
@@ -116,7 +128,8 @@ public final class ClusterCommand implements Callable<Integer> {
             images,
             kubernetes,
             clusterNetwork,
-            controlPlaneOnNodes ? ClusterOptions.CONTROL_PLANE_NODES : 0);
+            controlPlaneOnNodes ? ClusterOptions.CONTROL_PLANE_NODES : 0,
+            network);
     UntilInterrupted.run(
         () -> RealCluster.start(options),
         cluster ->
@@ -163,6 +176,64 @@ public final class ClusterCommand implements Callable<Integer> {
     @Override
     protected String order() {
       return "power-off-leader";
+    }
+  }
+
+  /** A subcommand that acts on one program of one node. */
+  abstract static class OnProgram implements Callable<Integer> {
+    @Mixin private RunningLab lab = new RunningLab();
+
+    @Parameters(
+        index = "0",
+        paramLabel = "PROGRAM",
+        description = "kubelet, containerd, kube-proxy or cilium-agent")
+    private String program = "";
+
+    @Parameters(index = "1", paramLabel = "NODE", description = "the node's name")
+    private String node = "";
+
+    abstract String order();
+
+    @Override
+    public Integer call() {
+      System.out.println(lab.order(order(), node, program));
+      return 0;
+    }
+  }
+
+  @Command(
+      name = "stop",
+      mixinStandardHelpOptions = true,
+      description = "Kills a program on a node, and keeps it from starting again.")
+  static final class Stop extends OnProgram {
+    @Override
+    String order() {
+      return "stop";
+    }
+  }
+
+  @Command(name = "start", mixinStandardHelpOptions = true, description = "Undoes stop.")
+  static final class Start extends OnProgram {
+    @Override
+    String order() {
+      return "start";
+    }
+  }
+
+  @Command(
+      name = "set-cilium",
+      mixinStandardHelpOptions = true,
+      description = "Changes values of Cilium's chart, and restarts its agents and its operator.")
+  static final class SetCilium implements Callable<Integer> {
+    @Mixin private RunningLab lab = new RunningLab();
+
+    @Parameters(arity = "1..*", paramLabel = "KEY=VALUE", description = "as for Helm's --set")
+    private List<String> values = List.of();
+
+    @Override
+    public Integer call() {
+      System.out.println(lab.order("set-cilium", String.join(",", values)));
+      return 0;
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.List;
  * @param clusterNetwork whether node IPs, pod routes, the API server and the speakers are on a
  *     second interface and switch
  * @param controlPlaneNodes how many nodes run the control plane; with 0, it runs on a separate host
+ * @param network the network plugin; {@code proxy} matters only if it comes with kube-proxy
  */
 public record ClusterOptions(
     int nodes,
@@ -20,7 +21,8 @@ public record ClusterOptions(
     List<Path> images,
     String kubernetes,
     boolean clusterNetwork,
-    int controlPlaneNodes) {
+    int controlPlaneNodes,
+    Network network) {
   public static final int CONTROL_PLANE_NODES = 3;
 
   public ClusterOptions {
@@ -33,7 +35,7 @@ public record ClusterOptions(
 
   /** A cluster with everything on the LAN. */
   public ClusterOptions(int nodes, ProxyMode proxy, List<Path> images, String kubernetes) {
-    this(nodes, proxy, images, kubernetes, false, 0);
+    this(nodes, proxy, images, kubernetes, false, 0, Network.PLAIN);
   }
 
   /** Returns options for three nodes in iptables mode, which most clusters use. */
@@ -43,18 +45,24 @@ public record ClusterOptions(
 
   public ClusterOptions withImages(List<Path> archives) {
     return new ClusterOptions(
-        nodes, proxy, archives, kubernetes, clusterNetwork, controlPlaneNodes);
+        nodes, proxy, archives, kubernetes, clusterNetwork, controlPlaneNodes, network);
   }
 
   /** Returns a copy with a separate cluster network, or with everything on the LAN. */
   public ClusterOptions withClusterNetwork(boolean separate) {
-    return new ClusterOptions(nodes, proxy, images, kubernetes, separate, controlPlaneNodes);
+    return new ClusterOptions(
+        nodes, proxy, images, kubernetes, separate, controlPlaneNodes, network);
+  }
+
+  public ClusterOptions withNetwork(Network plugin) {
+    return new ClusterOptions(
+        nodes, proxy, images, kubernetes, clusterNetwork, controlPlaneNodes, plugin);
   }
 
   /** Returns a copy with the control plane on the first three nodes. */
   public ClusterOptions withControlPlaneOnNodes() {
     return new ClusterOptions(
-        nodes, proxy, images, kubernetes, clusterNetwork, CONTROL_PLANE_NODES);
+        nodes, proxy, images, kubernetes, clusterNetwork, CONTROL_PLANE_NODES, network);
   }
 
   /** Returns options for a control plane of this version, without nodes. */

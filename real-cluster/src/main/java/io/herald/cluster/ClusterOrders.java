@@ -54,6 +54,16 @@ record ClusterOrders(RealCluster cluster) implements Orders {
           Orders.said(
               () -> cluster.machine(cluster.node(subject)).killSpeaker(),
               subject + "'s speaker is killed; the kubelet starts it again");
+      case "stop" ->
+          Orders.said(
+              () -> cluster.machine(cluster.node(subject)).stop(words.get(2)),
+              subject + ": " + words.get(2) + " is stopped");
+      case "start" ->
+          Orders.said(
+              () -> cluster.machine(cluster.node(subject)).start(words.get(2)),
+              subject + ": " + words.get(2) + " starts");
+      case "set-cilium" ->
+          Orders.said(() -> cluster.cilium().set(subject), "Cilium runs with " + subject);
       case "api" -> api(subject);
       case "writes" -> writes(subject, words.size() > 2 ? words.get(2) : "");
       case "load" -> Orders.said(() -> cluster.load(Path.of(subject)), "every node has " + subject);

@@ -27,9 +27,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The Kubernetes parts of a node: its disk, containerd, the kubelet and kube-proxy. The programs
- * run under one process with its own namespaces, so that nothing survives a power failure. See the
- * resource {@code machine}. Thread-safe.
+ * The Kubernetes parts of a node: its disk, containerd, the kubelet, and kube-proxy or Cilium's
+ * agent. The programs run under one process with its own namespaces, so that nothing survives a
+ * power failure. See the resource {@code machine}. Thread-safe.
  */
 public final class Machine implements NodeSoftware {
 
@@ -41,37 +41,48 @@ public final class Machine implements NodeSoftware {
   private final Node node;
   private final Path disk;
   private final Path programs;
+  private final Network network;
   private ProxyMode proxy;
   private final Daemon machine;
   private final Set<String> killedContainers = ConcurrentHashMap.newKeySet();
-  private final List<String> installed =
-      new CopyOnWriteArrayList<>(List.of(CONTAINERD, KUBELET, KUBE_PROXY));
+  private final List<String> installed = new CopyOnWriteArrayList<>(List.of(CONTAINERD, KUBELET));
 
   /**
    * @param disk the folder that is the node's /var
    */
-  Machine(Node node, Path disk, Path programs, ProxyMode proxy) {
+  Machine(Node node, Path disk, Path programs, Network network, ProxyMode proxy) {
     this.node = node;
     this.disk = disk;
     this.programs = programs;
+    this.network = network;
     this.proxy = proxy;
+    if (network.hasKubeProxy()) {
+      installed.add(KUBE_PROXY);
+    }
     var command =
+        new ArrayList<>(
+            List.of(
+                // The machine's control groups are not mounted inside "ip netns exec".
+                "nsenter",
+                "--mount=/proc/" + ProcessHandle.current().pid() + "/ns/mnt",
+                "unshare",
+                "--mount",
+                "--pid",
+                "--uts",
+                "--ipc",
+                "--fork",
+                "--kill-child"));
+    if (network.hasCilium()) {
+      command.add(disk.resolve("lib/cilium/bin/own-cgroup").toString());
+      command.add(ControlGroups.ofNode(disk).toString());
+    }
+    command.addAll(
         List.of(
-            // The machine's control groups are not mounted inside "ip netns exec".
-            "nsenter",
-            "--mount=/proc/" + ProcessHandle.current().pid() + "/ns/mnt",
-            "unshare",
-            "--mount",
-            "--pid",
-            "--uts",
-            "--ipc",
-            "--fork",
-            "--kill-child",
             "bash",
             disk.resolve("machine").toString(),
             node.name(),
             disk.toString(),
-            programs.toString());
+            programs.toString()));
     machine = node.daemon("machine", command, Map.of());
     node.onBoot(() -> ControlGroups.remove(disk));
     node.onPowerOff(this::recordAllAsKilled);
@@ -93,11 +104,19 @@ public final class Machine implements NodeSoftware {
   }
 
   @Override
+  public String proxy() {
+    return network.hasKubeProxy() ? KUBE_PROXY : Cilium.AGENT;
+  }
+
+  @Override
   public void stopAll() {
     // Killing the first process ends its PID namespace, and therefore every container.
     machine.kill();
     recordAllAsKilled();
-    removeProxyRules();
+    // Cilium's programs are detached when the node's eBPF file system ends with its processes.
+    if (network.hasKubeProxy()) {
+      removeProxyRules();
+    }
   }
 
   @Override
@@ -146,6 +165,11 @@ public final class Machine implements NodeSoftware {
     processesOf(program).forEach(ProcessHandle::destroyForcibly);
   }
 
+  /** Whether the machine runs, and the program has not been {@linkplain #stop stopped}. */
+  boolean shouldRun(String program) {
+    return node.runs() && machine.alive() && !Files.exists(stopFile(program));
+  }
+
   /** While this file exists, the resource {@code machine} does not restart the program. */
   private Path stopFile(String program) {
     return disk.resolve("stopped").resolve(program);
@@ -165,7 +189,7 @@ public final class Machine implements NodeSoftware {
         : Stream.empty();
   }
 
-  private Stream<ProcessHandle> processesOf(String program) {
+  Stream<ProcessHandle> processesOf(String program) {
     if (!installed.contains(program)) {
       throw new LabException("a node has no " + program + "; it has " + installed);
     }
@@ -180,6 +204,9 @@ public final class Machine implements NodeSoftware {
   }
 
   private void writeProxyConfiguration() {
+    if (!network.hasKubeProxy()) {
+      return;
+    }
     var values = Map.of("NODE", node.name(), "PROXY", proxy.name());
     Templates.write("kube-proxy.yaml", disk.resolve("lib/kube-proxy.yaml"), values);
   }
@@ -196,7 +223,9 @@ public final class Machine implements NodeSoftware {
     var lib = disk.resolve("lib");
     Templates.write("kubelet.yaml", lib.resolve("kubelet.yaml"), values);
     writeProxyConfiguration();
-    Templates.write("pods.conflist", lib.resolve("cni/pods.conflist"), values);
+    if (!network.hasCilium()) {
+      Templates.write("pods.conflist", lib.resolve("cni/pods.conflist"), values);
+    }
     Templates.write(lib.resolve("node-ip"), addresses.ipv4() + "," + addresses.ipv6());
     Templates.write(lib.resolve("resolv.conf"), "");
     Templates.write(lib.resolve("ca.crt"), credentials.authorityPem());
@@ -213,6 +242,10 @@ public final class Machine implements NodeSoftware {
   void addProgram(String program, List<String> arguments) {
     Templates.write(disk.resolve("lib/programs").resolve(program), String.join("\n", arguments));
     installed.add(program);
+  }
+
+  Node node() {
+    return node;
   }
 
   Host host() {
@@ -308,14 +341,31 @@ public final class Machine implements NodeSoftware {
     }
   }
 
+  /** Returns the node's root folder as this process reaches it, if the machine runs. */
+  Optional<Path> root() {
+    return firstProcess().map(Machine::rootOf);
+  }
+
+  private static Path rootOf(ProcessHandle process) {
+    return Path.of("/proc/" + process.pid() + "/root");
+  }
+
+  private Optional<ProcessHandle> firstProcess() {
+    return machine.process().stream().flatMap(ProcessHandle::children).findFirst();
+  }
+
   /** Returns the command line that runs a program on the node, in all of its namespaces. */
   public List<String> inside(List<String> command) {
-    var first =
-        ProcessHandle.of(machine.pid()).stream()
-            .flatMap(ProcessHandle::children)
-            .findFirst()
-            .orElseThrow(() -> new LabException(node + " is not running"));
+    var first = firstProcess().orElseThrow(() -> new LabException(node + " is not running"));
     var line = new ArrayList<String>();
+    if (network.hasCilium()) {
+      // Cilium translates cluster IPs only for the processes in the node's control group.
+      var members =
+          rootOf(ProcessHandle.current())
+              + ControlGroups.ofNode(disk).toString()
+              + "/system/cgroup.procs";
+      line.addAll(List.of("sh", "-c", "echo 0 >\"$0\" && exec \"$@\"", members));
+    }
     line.addAll(List.of("nsenter", "--target=" + first.pid(), "--mount", "--pid", "--uts"));
     line.addAll(
         List.of("--net", "--ipc", "env", "PATH=" + programs + ":/usr/sbin:/usr/bin:/sbin:/bin"));

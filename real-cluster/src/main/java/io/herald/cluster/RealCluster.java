@@ -58,10 +58,13 @@ public final class RealCluster implements Rig, AutoCloseable {
   private final Kubectl kubectl;
   private final WriteFaults writes;
   private final Client client;
+  private final Network network;
+  private final Optional<Cilium> cilium;
   private boolean closed;
 
   private RealCluster(ClusterOptions options, Opened opened) {
     this.opened = opened;
+    network = options.network();
     var programs = Programs.folder(options.kubernetes());
     directory = opened.add(LabDirectory.create());
     var namespaces = opened.add(new Namespaces(directory.prefix()));
@@ -75,18 +78,26 @@ public final class RealCluster implements Rig, AutoCloseable {
     if (options.clusterNetwork()) {
       lan.addClusterNetwork(HostNames.onClusterNetwork(options.nodes(), true));
     }
-    if (!options.proxy().isPossible(lan.host(HostNames.API).namespace())) {
+    if (network.hasKubeProxy()
+        && !options.proxy().isPossible(lan.host(HostNames.API).namespace())) {
       throw new LabException("this machine's kernel cannot do " + options.proxy());
     }
 
     nodes = nodes(options.nodes(), logs);
-    RealisticNetwork.install(nodes, plan.floating());
+    if (network.hasCilium()) {
+      // Cilium would translate the frames for a dead node, which a network card would discard.
+      lan.stopFlooding(nodes.stream().map(Node::host).toList());
+      RealisticNetwork.installWithoutVxlan(nodes, plan.floating());
+    } else {
+      RealisticNetwork.install(nodes, plan.floating());
+    }
     images.add(programs.resolve("box.tar"));
     images.add(programs.resolve("nginx.tar"));
     images.addAll(options.images());
     for (var node : nodes) {
       machines.add(
-          new Machine(node, directory.disk().resolve(node.name()), programs, options.proxy()));
+          new Machine(
+              node, directory.disk().resolve(node.name()), programs, network, options.proxy()));
     }
     var api = lan.host(HostNames.API);
     var keys = directory.path().resolve("kubernetes");
@@ -97,12 +108,20 @@ public final class RealCluster implements Rig, AutoCloseable {
                     api, keys, machines.subList(0, options.controlPlaneNodes()), credentials)
                 : ControlPlane.onHost(
                     api, keys, directory.disk().resolve("etcd"), logs, programs, credentials));
+    kubectl = new Kubectl(programs.resolve("kubectl").toString(), controlPlane.kubeconfig());
+    cilium =
+        network.hasCilium()
+            ? Optional.of(
+                new Cilium(
+                    network, api, directory.disk().resolve("cilium"), logs, kubectl, machines))
+            : Optional.empty();
     for (var machine : machines) {
-      machine.install(credentials, controlPlane.urlFor(machine.host()));
+      var apiServer = controlPlane.urlFor(machine.host());
+      machine.install(credentials, apiServer);
+      cilium.ifPresent(plugin -> plugin.install(machine, credentials, apiServer));
       images.forEach(machine::load);
       machine.start();
     }
-    kubectl = new Kubectl(programs.resolve("kubectl").toString(), controlPlane.kubeconfig());
     writes = opened.add(new WriteFaults(api, kubectl));
     var observer = plan.observer();
     client =
@@ -141,7 +160,8 @@ public final class RealCluster implements Rig, AutoCloseable {
     for (int i = 1; i <= number; i++) {
       all.add(new Node(lan.host(HostNames.node(i)), i, logs));
     }
-    all.parallelStream().forEach(node -> node.boot(all));
+    all.parallelStream()
+        .forEach(network.hasCilium() ? Node::bootWithoutPodNetwork : node -> node.boot(all));
     // These routes carry traffic between pods and the API server, in both directions.
     all.forEach(node -> routePods(lan.host(HostNames.API), node));
     return List.copyOf(all);
@@ -166,9 +186,11 @@ public final class RealCluster implements Rig, AutoCloseable {
     images.forEach(machine(node)::load);
     machine(node).install(credentials, controlPlane.urlFor(node.host()));
     routePods(lan.host(HostNames.API), node);
-    nodes.stream()
-        .filter(other -> other != node && other.host().powered())
-        .forEach(other -> routePods(other.host(), node));
+    if (!network.hasCilium()) {
+      nodes.stream()
+          .filter(other -> other != node && other.host().powered())
+          .forEach(other -> routePods(other.host(), node));
+    }
   }
 
   private void awaitReady() {
@@ -177,6 +199,8 @@ public final class RealCluster implements Rig, AutoCloseable {
         START_LIMIT,
         () -> Optional.of(kubectl("get", "--raw", "/readyz")).filter(ProgramResult::succeeded));
     controlPlane.start();
+    cilium.ifPresent(
+        plugin -> plugin.start(credentials, controlPlane.urlFor(lan.host(HostNames.API))));
     // kube-proxy has its own user, which kubeadm also binds to this role.
     kubectl(
             "create",
@@ -197,6 +221,7 @@ public final class RealCluster implements Rig, AutoCloseable {
         START_LIMIT,
         () ->
             Optional.of(kubectl("get", "service", "kubernetes")).filter(ProgramResult::succeeded));
+    cilium.ifPresent(plugin -> nodes.forEach(plugin::awaitHealthy));
     if (!nodes.isEmpty()) {
       kubectl("wait", "node", "--all", "--for=condition=Ready", "--timeout=120s")
           .orThrow("waiting for the nodes");
@@ -261,6 +286,19 @@ public final class RealCluster implements Rig, AutoCloseable {
   @Override
   public Optional<ProcessHandle> speakerProcess(Node node) {
     return machine(node).findSpeaker();
+  }
+
+  public Network network() {
+    return network;
+  }
+
+  /**
+   * Returns the cluster's Cilium.
+   *
+   * @throws LabException if it has another network
+   */
+  public Cilium cilium() {
+    return cilium.orElseThrow(() -> new LabException("this cluster has no Cilium: see --network"));
   }
 
   /** Returns the faults that make the API server delay or reject writes. */

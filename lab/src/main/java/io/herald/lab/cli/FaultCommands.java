@@ -126,7 +126,7 @@ public final class FaultCommands {
     @Parameters(
         index = "0",
         paramLabel = "PROGRAM",
-        description = "kubelet, kube-proxy, or on the real cluster containerd")
+        description = "kubelet, kube-proxy, or on the real cluster containerd or cilium-agent")
     private String program = "";
 
     @Override

@@ -67,7 +67,7 @@ public enum Fault {
       case DEAD_PORT -> apply(host::isolate, host::join);
       case CLUSTER_UNPLUGGED -> apply(host::unplugClusterNetwork, host::plugInClusterNetwork);
       case NO_AGENTS -> {
-        var agents = List.of(KUBELET, KUBE_PROXY);
+        var agents = List.of(KUBELET, software.proxy());
         yield apply(() -> agents.forEach(software::stop), () -> agents.forEach(software::start));
       }
       case FIREWALL -> Firewall.dropServiceProbes(node, rig.nodes());

@@ -6,6 +6,11 @@ public interface NodeSoftware {
   String KUBE_PROXY = "kube-proxy";
   String CONTAINERD = "containerd";
 
+  /** Returns the program that forwards the Services, which Cilium's agent can be. */
+  default String proxy() {
+    return KUBE_PROXY;
+  }
+
   /** Kills every process, pods included, and removes kube-proxy's rules. */
   void stopAll();
 

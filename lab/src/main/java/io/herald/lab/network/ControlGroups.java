@@ -1,13 +1,18 @@
 package io.herald.lab.network;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The control groups of containers that were killed with their node. The kernel keeps the empty
@@ -26,6 +31,52 @@ public final class ControlGroups {
    */
   public static void remove(Path disk) {
     containers(disk).forEach(id -> remove("k8s.io/" + id));
+    unifiedHierarchy().ifPresent(hierarchy -> removeTree(hierarchy.resolve(nodeGroup(disk))));
+  }
+
+  /**
+   * Returns the cgroup v2 group for all processes of a node that needs its own hierarchy. It has
+   * the name of the node's network namespace, by which the lab's watchdog finds it.
+   *
+   * @param disk the node's {@code /var}
+   * @throws LabException if the machine has not mounted cgroup v2
+   */
+  public static Path ofNode(Path disk) {
+    return unifiedHierarchy()
+        .orElseThrow(() -> new LabException("cgroup v2 is not mounted at or below " + ROOT))
+        .resolve(nodeGroup(disk));
+  }
+
+  private static String nodeGroup(Path disk) {
+    return LabDirectory.prefix(disk.getName(disk.getNameCount() - 2).toString())
+        + disk.getFileName();
+  }
+
+  private static Optional<Path> unifiedHierarchy() {
+    return Stream.of(ROOT, ROOT.resolve("unified"))
+        .filter(folder -> Files.exists(folder.resolve("cgroup.controllers")))
+        .findFirst();
+  }
+
+  /** Kills the processes of a group, and removes it with its children as soon as they are gone. */
+  private static void removeTree(Path group) {
+    for (int attempts = 100; attempts > 0 && Files.exists(group); attempts--) {
+      try (var files = Files.walk(group)) {
+        for (var each :
+            files.filter(Files::isDirectory).sorted(Comparator.reverseOrder()).toList()) {
+          Files.readAllLines(each.resolve("cgroup.procs")).stream()
+              .map(Long::parseLong)
+              // The kernel lists a process of another PID namespace as 0.
+              .filter(pid -> pid > 0)
+              .flatMap(pid -> ProcessHandle.of(pid).stream())
+              .forEach(ProcessHandle::destroyForcibly);
+          Files.delete(each);
+        }
+      } catch (IOException | UncheckedIOException e) {
+        // A process is still exiting.
+        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+      }
+    }
   }
 
   /**

@@ -19,6 +19,7 @@ public final class Host {
   private volatile Namespace namespace;
   private volatile boolean powered = true;
   private volatile boolean detectsDuplicates;
+  private volatile boolean flooded = true;
 
   Host(Lan lan, String name, HostAddresses addresses, Namespace namespace) {
     this.lan = lan;
@@ -201,7 +202,19 @@ public final class Host {
     return List.of(
         "link add name %s type veth peer name %s address %s netns %s"
             .formatted(port, device, own.mac(), namespace.name()),
-        "link set dev " + port + " master " + bridge + " up");
+        "link set dev " + port + " master " + bridge,
+        floodCommand(port),
+        "link set dev " + port + " up");
+  }
+
+  /** See {@link Lan#stopFlooding}. */
+  void stopFlooding() {
+    flooded = false;
+    lan.namespace().ip(ports().stream().map(this::floodCommand).toList());
+  }
+
+  private String floodCommand(String port) {
+    return "link set dev " + port + " type bridge_slave flood " + (flooded ? "on" : "off");
   }
 
   void configure() {

@@ -153,7 +153,7 @@ public final class LabDirectory implements AutoCloseable {
     return removed;
   }
 
-  private static String prefix(String id) {
+  static String prefix(String id) {
     return "herald-" + id + "-";
   }
 

@@ -1,5 +1,6 @@
 package io.herald.lab.network;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -118,6 +119,16 @@ public final class Lan {
         "link add " + CLUSTER_BRIDGE + " type bridge stp_state 0 forward_delay 0 mcast_snooping 0",
         "link set " + CLUSTER_BRIDGE + " up");
     members.forEach((name, addresses) -> host(name).joinClusterNetwork(addresses));
+  }
+
+  /**
+   * Keeps unicast frames for unknown MAC addresses, such as a dead host's, away from these hosts. A
+   * network card discards such frames, but a veth device hands them to eBPF programs. The switch
+   * then remembers MAC addresses for a day, so that a quiet virtual one stays reachable.
+   */
+  public void stopFlooding(Collection<Host> some) {
+    lan.ip("link set br0 type bridge ageing_time " + Duration.ofDays(1).toSeconds() * 100);
+    some.forEach(Host::stopFlooding);
   }
 
   /** The switch's namespace. */

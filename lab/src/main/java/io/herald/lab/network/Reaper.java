@@ -25,6 +25,12 @@ final class Reaper {
         id=${container##*/}
         rmdir /sys/fs/cgroup/k8s.io/"$id" /sys/fs/cgroup/*/k8s.io/"$id" 2>/dev/null
       done
+      for attempt in 1 2 3 4 5; do
+        for group in /sys/fs/cgroup/"$1"* /sys/fs/cgroup/unified/"$1"*; do
+          [ ! -d "$group" ] || find "$group" -depth -type d -delete || { sleep 1; continue 2; }
+        done
+        break
+      done
       rm -rf "$2" "$3"
       """;
 

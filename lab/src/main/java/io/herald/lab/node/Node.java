@@ -35,6 +35,7 @@ public final class Node {
   private final List<Runnable> bootHooks = new CopyOnWriteArrayList<>();
   private final List<Runnable> powerOffHooks = new CopyOnWriteArrayList<>();
   private volatile boolean paused;
+  private volatile boolean hasPodNetwork = true;
 
   /**
    * @param number the node's number, from 1, which determines its pod network
@@ -56,6 +57,12 @@ public final class Node {
     all.stream().filter(node -> node != this).forEach(n -> peers.put(n.number, n.host));
     host.detectDuplicates();
     configure();
+  }
+
+  /** Like {@link #boot}, but leaves the pod network and its routes to a network plugin. */
+  public void bootWithoutPodNetwork() {
+    hasPodNetwork = false;
+    boot(List.of());
   }
 
   public String name() {
@@ -212,6 +219,12 @@ public final class Node {
             "ipv4/conf/all/rp_filter", "1",
             "ipv4/conf/default/rp_filter", "1",
             "ipv4/conf/eth0/rp_filter", "1");
+    if (hasPodNetwork) {
+      addPodNetwork();
+    }
+  }
+
+  private void addPodNetwork() {
     var own = AddressPlan.podNetwork(number);
     var commands = new ArrayList<String>();
     // Network plugins also pin the bridge's MAC address. Otherwise it would change with the

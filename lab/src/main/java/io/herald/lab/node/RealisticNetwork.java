@@ -3,6 +3,7 @@ package io.herald.lab.node;
 import io.herald.lab.network.HostAddresses;
 import io.herald.lab.network.Lan;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * a floating address. Thread-safe.
  */
 public final class RealisticNetwork {
-  private static final String VXLAN = "cilium_vxlan";
+  private static final String ADD_VXLAN =
+      "link add name cilium_vxlan up type vxlan external dstport 8472";
 
   /** The bridge of a Docker Compose project. */
   private static final String BRIDGE = "br-5f2c81d0a3e7";
@@ -24,7 +26,6 @@ public final class RealisticNetwork {
 
   private static final List<String> ADD =
       List.of(
-          "link add name " + VXLAN + " up type vxlan external dstport 8472",
           "link add name " + BRIDGE + " up type bridge",
           // A port gives the bridge its carrier. The other end represents a container, so it must
           // not answer for the node's addresses.
@@ -35,11 +36,13 @@ public final class RealisticNetwork {
           "addr replace " + SHARED_ADDRESS);
 
   private final List<Node> nodes;
+  private final List<String> commands;
   private final String floating4;
   private final String floating6;
   private @Nullable Node holder;
 
-  private RealisticNetwork(List<Node> nodes, HostAddresses floating) {
+  private RealisticNetwork(List<Node> nodes, HostAddresses floating, List<String> commands) {
+    this.commands = commands;
     this.nodes = List.copyOf(nodes);
     floating4 = floating.ipv4() + "/32 dev " + Lan.INTERFACE;
     floating6 = floating.ipv6() + "/128 dev " + Lan.INTERFACE;
@@ -51,7 +54,16 @@ public final class RealisticNetwork {
    * @param floating the addresses that one node has at a time, as with kube-vip or keepalived
    */
   public static void install(List<Node> nodes, HostAddresses floating) {
-    var network = new RealisticNetwork(nodes, floating);
+    install(nodes, floating, Stream.concat(Stream.of(ADD_VXLAN), ADD.stream()).toList());
+  }
+
+  /** Like {@link #install}, for nodes on which the real Cilium creates its own devices. */
+  public static void installWithoutVxlan(List<Node> nodes, HostAddresses floating) {
+    install(nodes, floating, ADD);
+  }
+
+  private static void install(List<Node> nodes, HostAddresses floating, List<String> commands) {
+    var network = new RealisticNetwork(nodes, floating, commands);
     network.addToAll();
     for (var node : nodes) {
       node.onBoot(() -> network.booted(node));
@@ -60,12 +72,12 @@ public final class RealisticNetwork {
   }
 
   private synchronized void addToAll() {
-    powered().parallelStream().forEach(node -> node.namespace().ip(ADD));
+    powered().parallelStream().forEach(node -> node.namespace().ip(commands));
     assignFloatingAddress();
   }
 
   private synchronized void booted(Node node) {
-    node.namespace().ip(ADD);
+    node.namespace().ip(commands);
     assignFloatingAddress();
   }
 

@@ -2,6 +2,7 @@ package io.herald.cluster.nodefailures;
 
 import io.herald.cluster.BenchOptions;
 import io.herald.cluster.ClusterOptions;
+import io.herald.cluster.Network;
 import io.herald.cluster.ProxyMode;
 import io.herald.cluster.RealCluster;
 import io.herald.lab.ClusterApi;
@@ -55,7 +56,13 @@ final class DeadPodsCase {
   static List<Result> run(Layout layout, ProxyMode mode, BenchOptions bench) throws IOException {
     var options =
         new ClusterOptions(
-            layout.nodes, mode, List.of(bench.image()), "", false, layout.controlPlane);
+            layout.nodes,
+            mode,
+            List.of(bench.image()),
+            "",
+            false,
+            layout.controlPlane,
+            Network.PLAIN);
     try (var cluster = RealCluster.start(options);
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()))) {
       bench.install(cluster, "overlays/spread");

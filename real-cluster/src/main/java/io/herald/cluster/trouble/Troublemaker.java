@@ -226,7 +226,7 @@ final class Troublemaker {
       }
       case PODS -> owners.deletePods();
       case KUBELET -> cluster.rig().software(node).restart("kubelet");
-      case PROXY -> cluster.rig().software(node).restart("kube-proxy");
+      case PROXY -> cluster.rig().software(node).restart(cluster.rig().software(node).proxy());
       case CONTAINERD -> cluster.rig().software(node).restart("containerd");
       case DRAIN -> {
         // Pods that cannot be evicted in time remain. What matters is that the node is marked as no
