@@ -40,6 +40,7 @@ class ScriptsTest {
             ".ci",
             "commands/image",
             "real-cluster/earlier-image",
+            "real-cluster/cilium",
             "real-cluster/conformance",
             "real-cluster/examples",
             "real-cluster/flux",

@@ -14,6 +14,7 @@ import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -81,6 +82,24 @@ final class Measurements {
       }
       """;
 
+  private static final String CILIUM_L2 =
+      """
+      apiVersion: cilium.io/v2
+      kind: CiliumLoadBalancerIPPool
+      metadata: {name: lan}
+      spec: {blocks: [{cidr: %s/32}, {cidr: "%s/128"}]}
+      ---
+      apiVersion: cilium.io/v2alpha1
+      kind: CiliumL2AnnouncementPolicy
+      metadata: {name: lan}
+      spec: {loadBalancerIPs: true, interfaces: [eth0]}
+      """;
+
+  /** These values are the example in Cilium's documentation of its L2 announcements. */
+  private static final String SHORT_LEASES =
+      "l2announcements.leaseDuration=3s,l2announcements.leaseRenewDeadline=1s,"
+          + "l2announcements.leaseRetryPeriod=200ms";
+
   /**
    * The cells of one row.
    *
@@ -101,12 +120,12 @@ final class Measurements {
   private final Node failing;
   private final List<ProcessHandle> firstSpeakers;
 
-  private Measurements(Workload workload) {
+  private Measurements(Workload workload, List<ProcessHandle> firstSpeakers) {
     this.workload = workload;
     cluster = workload.cluster();
     healthy = cluster.nodes().get(0);
     failing = cluster.nodes().get(2);
-    firstSpeakers = cluster.nodes().stream().map(node -> cluster.machine(node).speaker()).toList();
+    this.firstSpeakers = firstSpeakers;
   }
 
   /** Creates the pods and the Service on a cluster where Herald is installed. */
@@ -117,20 +136,37 @@ final class Measurements {
         "patch service cluster --type=json -p [{\"op\":\"remove\",\"path\":\"/spec/ports/4\"}]");
     workload.kubectl("-n herald-system rollout status daemonset/speaker --timeout=300s");
     workload.awaitSpeakers();
-    return new Measurements(workload);
+    var cluster = workload.cluster();
+    return new Measurements(
+        workload, cluster.nodes().stream().map(node -> cluster.machine(node).speaker()).toList());
+  }
+
+  /** Creates the pods and the Service, whose address Cilium allocates and announces. */
+  static Measurements startWithoutHerald(Workload workload) {
+    var cluster = workload.cluster();
+    cluster.cilium().set("l2announcements.enabled=true");
+    var objects = CILIUM_L2.formatted(TARGET.address(), TARGET.in(true).address());
+    cluster.kubectlWithInput(objects, "apply", "-f", "-").orThrow("creating Cilium's pool");
+    workload.createWithoutPool(TARGETS);
+    return new Measurements(workload, List.of());
   }
 
   /** Repairs what earlier rows have left, and measures a row. */
   Result measure(Row row) {
     repair();
-    if (!row.hasOnePod()) {
+    if (!row.hasOnePod() && !row.isWithoutHerald()) {
       serveFrom(row == Row.OTHER_SILENT || row == Row.OTHER_POWER ? healthy : failing);
     }
     return switch (row) {
       case OTHER_SILENT -> silence(Duration.ofSeconds(12), Duration.ofSeconds(40));
       case ANNOUNCER_SILENT -> silence(Duration.ofMillis(1500), Duration.ofSeconds(15));
-      case ANNOUNCER_POWER -> allTogether(powerOff());
-      case OTHER_POWER -> byPod(powerOff());
+      case ANNOUNCER_POWER -> allTogether(powerOff(failing));
+      case CILIUM_L2 -> allTogether(powerOff(awaitCiliumsAnnouncer()));
+      case CILIUM_L2_SHORT -> {
+        cluster.cilium().set(SHORT_LEASES);
+        yield allTogether(powerOff(awaitCiliumsAnnouncer()));
+      }
+      case OTHER_POWER -> byPod(powerOff(failing));
       case DRAIN -> drain();
       case IDLE -> {
         Sleep.during(BEFORE_IDLE);
@@ -164,8 +200,8 @@ final class Measurements {
             }));
   }
 
-  private Traffic powerOff() {
-    return traffic(POWER_ROW, POWER_ECHO_TIMEOUT, failing::powerOff);
+  private Traffic powerOff(Node node) {
+    return traffic(POWER_ROW, POWER_ECHO_TIMEOUT, node::powerOff);
   }
 
   private Traffic traffic(Duration length, Duration echoTimeout, LongSupplier fault) {
@@ -237,6 +273,9 @@ final class Measurements {
         node.powerOn();
       }
       workload.kubectl("uncordon " + node);
+      if (cluster.network().hasCilium()) {
+        cluster.cilium().awaitHealthy(node);
+      }
     }
   }
 
@@ -245,7 +284,9 @@ final class Measurements {
     workload.awaitHealthy(TARGETS);
     workload.announceFrom(announcer, TARGETS);
     workload.awaitStandbys(TARGETS);
-    workload.awaitRings();
+    if (cluster.network().hasKubeProxy()) {
+      workload.awaitRings();
+    }
     // Broken connections leave conntrack entries, which would send a reused port to a former pod.
     for (var node : cluster.nodes()) {
       new ConntrackTable(node.namespace())
@@ -255,6 +296,19 @@ final class Measurements {
         announcer + " to serve from a pod on each node without loss",
         BASELINE_TIMEOUT,
         () -> Optional.of(announcer).filter(node -> reachesAllPodsThrough(node) && losesNothing()));
+  }
+
+  /** Waits until the holder of Cilium's Lease serves clients from a pod on each node. */
+  private Node awaitCiliumsAnnouncer() {
+    workload.awaitPods();
+    return Lab.poll(
+        "one node to serve from a pod on each node without loss",
+        BASELINE_TIMEOUT,
+        () ->
+            cluster
+                .answerers()
+                .of(TARGET.address())
+                .filter(node -> reachesAllPodsThrough(node) && losesNothing()));
   }
 
   private boolean reachesAllPodsThrough(Node announcer) {
@@ -271,10 +325,16 @@ final class Measurements {
             });
       }
       return sample.await().stream().allMatch(outcome -> outcome.ending() == Ending.FINISHED)
-          && greetings.stream()
-              .allMatch(each -> each.entry(cluster.nodes()).equals(announcer.name()))
+          && enteredThrough(announcer, greetings)
           && greetings.stream().map(Greeting::node).toList().containsAll(workload.nodeNames());
     }
+  }
+
+  private boolean enteredThrough(Node announcer, Collection<Greeting> greetings) {
+    // With Cilium, the address that a pod sees as its client does not name the node of entry.
+    return cluster.network().hasCilium()
+        ? cluster.answerers().of(TARGET.address()).equals(Optional.of(announcer))
+        : greetings.stream().allMatch(each -> each.entry(cluster.nodes()).equals(announcer.name()));
   }
 
   private boolean losesNothing() {

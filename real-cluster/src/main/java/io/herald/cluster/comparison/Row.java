@@ -1,5 +1,6 @@
 package io.herald.cluster.comparison;
 
+import io.herald.cluster.Network;
 import java.util.Locale;
 
 /** The rows of the report, in the order in which they run. */
@@ -7,6 +8,9 @@ enum Row {
   OTHER_SILENT("Another node is silent for 12 s"),
   ANNOUNCER_SILENT("The announcing node is silent for 1.5 s"),
   ANNOUNCER_POWER("The announcing node loses power"),
+  CILIUM_L2("The announcing node loses power, with Cilium's L2 announcements and default leases"),
+  CILIUM_L2_SHORT(
+      "The announcing node loses power, with Cilium's L2 announcements and short leases"),
   OTHER_POWER("Another node loses power"),
   DRAIN("The announcing node is drained, and powered off 20 s later"),
   /** The rows above run while the speakers reach their age. Those below would make them older. */
@@ -26,6 +30,17 @@ enum Row {
 
   String description() {
     return description;
+  }
+
+  /** Whether Cilium announces the address, on a cluster without Herald. */
+  boolean isWithoutHerald() {
+    return this == CILIUM_L2 || this == CILIUM_L2_SHORT;
+  }
+
+  /** Whether the row can be measured on this network. */
+  boolean runsOn(Network network) {
+    return this == ANNOUNCER_POWER
+        || (network.hasKubeProxy() ? !isWithoutHerald() : isWithoutHerald());
   }
 
   boolean hasOnePod() {

@@ -53,7 +53,7 @@ public record Target(Policy policy, boolean spread, boolean routed, boolean ipv6
     return new InetSocketAddress(Addresses.parse(address()), port);
   }
 
-  Target in(boolean otherIpv6) {
+  public Target in(boolean otherIpv6) {
     return new Target(policy, spread, routed, otherIpv6);
   }
 

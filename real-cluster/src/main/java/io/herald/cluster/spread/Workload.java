@@ -46,6 +46,13 @@ public record Workload(RealCluster cluster, ClusterApi api) {
     createServices(targets);
   }
 
+  /** Creates the pods and the Services, but none of Herald's resources. */
+  public void createWithoutPool(List<Target> targets) {
+    var manifest = withServer("workload.yaml");
+    apply(manifest.substring(manifest.indexOf("apiVersion: apps/v1")));
+    createServices(targets);
+  }
+
   /** Reads a manifest from a resource, and fills in the program of the pods' server. */
   public static String withServer(String resource) {
     return resource(resource).replace("${SERVER}", server());
@@ -113,13 +120,18 @@ public record Workload(RealCluster cluster, ClusterApi api) {
   /** Waits until speakers and pods are ready, and all nodes serve the spread targets. */
   public void awaitHealthy(List<Target> targets) {
     awaitSpeakers();
+    awaitPods();
+    awaitServing(targets, nodeNames());
+  }
+
+  /** Waits until each node has one pod, and replaces the pods if they are placed otherwise. */
+  public void awaitPods() {
     kubectl("rollout status deployment/server --timeout=180s");
     if (!isEven(1)) {
       scale(0);
       scale(cluster.nodes().size());
     }
     Lab.poll("one pod on each node", TIMEOUT, () -> Optional.of(1).filter(this::isEven));
-    awaitServing(targets, nodeNames());
   }
 
   /** Waits until all speakers are ready members of one cluster. */

@@ -1,5 +1,6 @@
 package io.herald.cluster.trouble;
 
+import io.herald.cluster.Network;
 import io.herald.cluster.week.Change;
 import io.herald.lab.Checkout;
 import io.herald.lab.bench.Machine;
@@ -124,6 +125,12 @@ public final class TroubleCommand implements Callable<Integer> {
   private boolean noNodeRules;
 
   @Option(
+      names = "--network",
+      paramLabel = "PLUGIN",
+      description = "with --week, one of ${COMPLETION-CANDIDATES}; see bin/cluster --help")
+  private Network network = Network.PLAIN;
+
+  @Option(
       names = "--limit",
       defaultValue = "90",
       paramLabel = "SECONDS",
@@ -194,6 +201,9 @@ public final class TroubleCommand implements Callable<Integer> {
     if (noNodeRules && !week) {
       throw new LabException("--no-node-rules needs --week");
     }
+    if (network.hasCilium() && !week) {
+      throw new LabException("--network needs --week");
+    }
     if (week && (place == Place.lab || clusterNetwork)) {
       throw new LabException("--week cannot be combined with --on lab or --cluster-network");
     }
@@ -230,6 +240,7 @@ public final class TroubleCommand implements Callable<Integer> {
             .formatted(place, nodes, limit, seed)
         + (week ? " --week" : "")
         + (noNodeRules ? " --no-node-rules" : "")
+        + (network.hasCilium() ? " --network " + network : "")
         + (clusterNetwork ? " --cluster-network" : "")
         + (only.isEmpty() ? "" : " --only " + String.join(",", only))
         + (resets == USUAL_RESETS ? "" : " --resets " + resets)
@@ -307,7 +318,7 @@ public final class TroubleCommand implements Callable<Integer> {
 
   private Run start(Story story) throws IOException, InterruptedException {
     return week
-        ? new WeekRun(seed, changes(), nodes, !noNodeRules, image(), story::say)
+        ? new WeekRun(seed, changes(), nodes, !noNodeRules, network, image(), story::say)
         : new FaultRun(
             startCluster(),
             Duration.ofSeconds(limit),

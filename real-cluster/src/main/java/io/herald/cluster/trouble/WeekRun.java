@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.herald.cluster.ClusterOptions;
+import io.herald.cluster.Network;
 import io.herald.cluster.RealCluster;
 import io.herald.cluster.week.Change;
 import io.herald.cluster.week.Observation;
@@ -40,6 +41,7 @@ final class WeekRun implements Run {
       List<Change> possible,
       int nodes,
       boolean nodeRules,
+      Network network,
       Path image,
       Consumer<String> log) {
     this.seed = seed;
@@ -50,10 +52,12 @@ final class WeekRun implements Run {
     cluster =
         opened.add(
             RealCluster.start(
-                new ClusterOptions(withSpare, usual.proxy(), List.of(image), usual.kubernetes())));
+                new ClusterOptions(withSpare, usual.proxy(), List.of(image), usual.kubernetes())
+                    .withNetwork(network)));
     try {
       var api = opened.add(ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig())));
-      week = new Week(cluster, api, nodes, nodeRules);
+      // Without kube-proxy, the node rules are installed but preserve no connection.
+      week = new Week(cluster, api, nodes, nodeRules && network.hasKubeProxy());
       RealTroubledCluster.install(cluster, nodeRules ? "overlays/node-rules" : "base", image);
     } catch (RuntimeException e) {
       opened.closeAfter(e);

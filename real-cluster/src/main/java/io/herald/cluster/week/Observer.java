@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * Connects clients to every Service during a change, and records what they see.
  *
  * @param nodes the nodes whose node ports are probed
- * @param nodeRules whether Herald is installed with the node rules
+ * @param nodeRules whether Herald's node rules are installed and preserve connections
  */
 public record Observer(
     Applications applications, Host client, List<Node> nodes, boolean nodeRules) {

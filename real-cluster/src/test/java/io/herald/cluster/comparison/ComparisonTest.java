@@ -1,8 +1,10 @@
 package io.herald.cluster.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.herald.cluster.Network;
 import io.herald.cluster.onepod.Clients.Group;
 import io.herald.cluster.onepod.Clients.Kind;
 import io.herald.cluster.spread.EchoConnections;
@@ -137,7 +139,7 @@ class ComparisonTest {
 
   @Test
   void rowFails_theReportGivesTheReason_andKeepsTheOtherRows() {
-    var results = new Results("herald:1.2.3", "v1.34.1", new ArrayList<>());
+    var results = new Results("herald:1.2.3", "v1.34.1", Network.PLAIN, new ArrayList<>());
 
     results.add(
         Row.OTHER_SILENT,
@@ -166,6 +168,19 @@ class ComparisonTest {
 
     assertThat(text)
         .matches("[1-9]\\d+ MiB resident and [\\d.]+% of a core \\(1 speakers, [\\d.]+ minutes .*");
+  }
+
+  @Test
+  void withoutKubeProxy_onlyThePowerLossIsCompared() {
+    assertThat(command("--network", "cilium").rows())
+        .containsExactly(Row.ANNOUNCER_POWER, Row.CILIUM_L2, Row.CILIUM_L2_SHORT);
+    assertThat(command().rows()).contains(Row.IDLE).noneMatch(Row::isWithoutHerald);
+    assertThatThrownBy(command("--only", "cilium-l2")::rows)
+        .hasMessage("--only: cilium-l2 is not measured with --network plain");
+  }
+
+  private static ComparisonCommand command(String... arguments) {
+    return CommandLine.populateCommand(new ComparisonCommand(), arguments);
   }
 
   @Test

@@ -27,12 +27,14 @@ class TroubleCommandTest {
 
   @Test
   void week_takesChangesAndOneNode_andIsPartOfTheReplayCommand() {
-    var command = command("--seed 7 --nodes 1 --week --no-node-rules --only job,update");
+    var command =
+        command("--seed 7 --nodes 1 --week --no-node-rules --network cilium-dsr --only job,update");
 
     command.validate();
     assertThat(command.changes()).containsExactly(Change.UPDATE, Change.JOB);
     assertThat(command.sameTrouble())
-        .endsWith("--nodes 1 --limit 90 --seed 7 --week --no-node-rules --only job,update");
+        .endsWith(
+            "--nodes 1 --limit 90 --seed 7 --week --no-node-rules --network cilium-dsr --only job,update");
   }
 
   @Test
@@ -53,6 +55,7 @@ class TroubleCommandTest {
           --only cluster-unplugged       | cluster-unplugged needs --cluster-network
           --nodes 1                      | or 1 with --week
           --no-node-rules                | --no-node-rules needs --week
+          --network cilium               | --network needs --week
           --week --on lab                | --week cannot be combined
           --week --only power            | no change power; there are [update,
           --resets 101                   | --resets: 0 to 100
