@@ -200,20 +200,29 @@ class NodeChecksTest {
     assertThat(out).doesNotContain("n1: its pod network");
   }
 
-  @Test
-  void kubeProxyIsReplaced_explainSaysThatTheOverlaysFeaturesAreUnsupported() throws IOException {
-    String rules =
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          absent  | true  | an eBPF data plane replaces kube-proxy | false | Cilium
+          absent  | false | ''                                     | false | Cilium
+          healthy | true  | the kernel has no module nft_dup_ipv4  | false | the kernel of n1, n2 has no module
+          healthy | true  | ''                                     | true  | from n1, n2 come back, so Cilium
+          """)
+  void limitOfTheCluster_isOneNote_andNoWarning(
+      String kubeProxy, boolean enabled, String reason, boolean dropped, String note)
+      throws IOException {
+    String rings =
         """
-        "rules": {"failures": [{"purpose": "answer ping",
-          "error": "an eBPF data plane replaces kube-proxy"}]}
-        """;
-    checked("n1", "unknown", "absent", rules, PLAN.formatted("n2"));
-    checked("n2", "unknown", "absent", rules, ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
+        "rings": {"enabled": %s, "problem": "%s", "droppedByCilium": %s}
+        """
+            .formatted(enabled, reason, dropped);
+    checked("n1", "works", kubeProxy, rings, PLAN.formatted("n2"));
+    checked("n2", "works", kubeProxy, rings, ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
 
-    assertThat(herald("explain", "default/web")).as(out).isZero();
-    assertThat(out).containsOnlyOnce("and ping are unsupported, because an eBPF data plane");
-    assertThat(herald("doctor")).as(out).isZero();
-    assertThat(out).contains("n1: it cannot answer ping").doesNotContain("not healthy");
+    assertThat(herald("doctor", "--strict")).as(out).isZero();
+    assertThat(out).containsOnlyOnce("Note:").contains(note);
   }
 
   @Test

@@ -183,6 +183,31 @@ class PermissionsTest {
     assertThat(commands.err().contains("skipped the check of whether Cilium")).isEqualTo(note);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          default-lb-service-ipam: lbipam | false | true
+          default-lb-service-ipam: none   | false | false
+          default-lb-service-ipam: none   | true  | true
+          enable-lb-ipam: "false"         | false | false
+          """)
+  void doctor_reportsEvenADisabledPool_unlessCiliumIsKnownToLeaveTheServicesAlone(
+      String setting, boolean forbidden, boolean warning) throws IOException {
+    publish(token);
+    cluster.put("ciliumloadbalancerippools/lan", "{metadata: {name: lan}, spec: {disabled: true}}");
+    cluster.put("configmaps/cilium-config", "data: {" + setting + "}");
+    if (forbidden) {
+      cluster.forbid("configmaps/cilium-config");
+    }
+
+    herald("doctor");
+
+    assertThat(commands.out()).as(commands.err()).isNotEmpty();
+    assertThat(commands.out().contains("CiliumLoadBalancerIPPool lan")).isEqualTo(warning);
+  }
+
   @Test
   void check_ofAClusterWithPeers_readsTheExtraConfiguration() throws IOException {
     cluster.put(

@@ -191,6 +191,11 @@ public final class AddressRules implements AutoCloseable {
     loop.wake();
   }
 
+  /** Returns whether the speakers' reports show that Cilium replaces kube-proxy on this node. */
+  public boolean isKubeProxyReplaced() {
+    return DataPlane.of(node, reports).replacesKubeProxy();
+  }
+
   public Status status() {
     return status;
   }
@@ -209,29 +214,22 @@ public final class AddressRules implements AutoCloseable {
     long pause = INTERVAL.toNanos();
     if (table.isPresent() && own != null) {
       DataPlane dataPlane = DataPlane.of(node, reports);
-      boolean replaced = !dataPlane.allows(Feature.GATEWAYS);
-      Optional<List<NodeRulesAddress>> usable =
-          table.filter(unused -> isTableMaintained() && !replaced);
-      List<NodeRulesAddress> current = usable.orElse(List.of());
+      Optional<List<NodeRulesAddress>> usable = table.filter(unused -> isTableMaintained());
+      List<NodeRulesAddress> current =
+          usable
+              .filter(unused -> dataPlane.allows(Feature.PING_AND_VIRTUAL_MACS))
+              .orElse(List.of());
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
       syncPods(usable.filter(unused -> dataPlane.allows(Feature.SKIPPING_PODS)), own);
-      Status next =
+      status =
           new Status(
               pods.skippedPods(),
               pods.sweeps(),
               syncPing(current, own),
               virtual,
-              // Give the gateway rules all announced addresses even if another speaker runs without
-              // nftables rules. That turns off ping, virtual MAC addresses and skipping dead pods,
-              // but sending replies to a gateway does not depend on other speakers.
-              gatewayTable.sync(
-                  replaced ? List.of() : table.get(),
-                  own.links(),
-                  this::readHost,
-                  System.nanoTime()),
-              Map.copyOf(problems));
-      status = replaced ? withoutKubeProxy() : next;
+              syncGateways(dataPlane, own),
+              problems(dataPlane));
       if (!status.virtualMacs().equals(before)) {
         listener.run();
       }
@@ -247,32 +245,35 @@ public final class AddressRules implements AutoCloseable {
   }
 
   /**
-   * Returns the status of a node on which an eBPF data plane replaces kube-proxy, with a problem
-   * for each of ping, virtual MAC addresses and skipping dead pods that is enabled. Such a data
-   * plane translates a packet before any of these nftables rules sees it.
+   * Returns why each enabled feature does not work. Skipping dead pods is listed without kube-proxy
+   * although that is no fault. Speakers up to release 0.7.0 list it too, and would stop a rollback
+   * if the other speakers listed nothing.
    */
-  private Status withoutKubeProxy() {
-    Map<String, String> unsupported = new HashMap<>();
-    Map.of(
-            SKIPPING,
-            options.skipDeadPods(),
-            "answer ping",
-            options.answerPing(),
-            "use virtual MAC addresses",
-            options.virtualMacs())
-        .forEach(
-            (purpose, wanted) -> {
-              if (wanted) {
-                unsupported.put(purpose, KubeProxy.REPLACED);
-              }
-            });
-    return new Status(
-        Map.of(),
-        pods.sweeps(),
-        0,
-        new VirtualMacStatus(KubeProxy.REPLACED, Map.of(), Map.of()),
-        List.of(),
-        unsupported);
+  private Map<String, String> problems(DataPlane dataPlane) {
+    Map<String, String> all = new HashMap<>(problems);
+    if (options.skipDeadPods() && dataPlane.replacesKubeProxy()) {
+      all.put(SKIPPING, KubeProxy.REPLACED);
+    }
+    return Map.copyOf(all);
+  }
+
+  /**
+   * Loads the rules for gateways, and returns the status of each gateway. Unlike the other
+   * features, gateways also work while another speaker runs without the node rules.
+   */
+  private List<GatewayStatus> syncGateways(DataPlane dataPlane, SpeakerReport own)
+      throws InterruptedException {
+    List<NodeRulesAddress> all = table.orElseThrow();
+    if (dataPlane.allows(Feature.GATEWAYS)) {
+      return gatewayTable.sync(all, own.links(), this::readHost, System.nanoTime());
+    }
+    gatewayTable.sync(List.of(), own.links(), this::readHost, System.nanoTime());
+    String fix = "remove the pool's gateway, and route the replies on the nodes instead";
+    return all.stream()
+        .flatMap(entry -> entry.gateway().stream())
+        .distinct()
+        .map(gateway -> new GatewayStatus(gateway.toString(), "", false, KubeProxy.REPLACED, fix))
+        .toList();
   }
 
   /**

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +40,17 @@ public final class RuleSelfTest implements AutoCloseable {
 
   private final AddressRules.Options options;
   private final Nft nft;
+  private final BooleanSupplier ruledOut;
   private final Loop loop = new Loop("herald-rule-test", this::round);
   private volatile SelfTest result = new SelfTest(false, List.of());
 
-  public RuleSelfTest(AddressRules.Options options, Nft nft) {
+  /**
+   * Creates a test, which does nothing until {@link #start} is called.
+   *
+   * @param ruledOut tells whether the node's data plane rules out the tested features
+   */
+  public RuleSelfTest(AddressRules.Options options, Nft nft, BooleanSupplier ruledOut) {
+    this.ruledOut = ruledOut;
     this.options = options;
     this.nft = nft;
   }
@@ -82,6 +90,9 @@ public final class RuleSelfTest implements AutoCloseable {
 
   /** Returns the test of each enabled feature, by the phrase that describes the feature. */
   private Map<String, AddressRules.Step> tests() {
+    if (ruledOut.getAsBoolean()) {
+      return Map.of();
+    }
     List<IpAddress> addresses =
         EXAMPLES.stream().filter(address -> address.isIpv4() || Kernel.hasIpv6()).toList();
     Map<String, AddressRules.Step> tests = new TreeMap<>();

@@ -20,7 +20,9 @@ import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.DataPlane;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.state.NodeProblems;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -182,6 +184,50 @@ class AddressRulesTest {
 
       await().untilAsserted(() -> assertThat(rules.status().pingableAddresses()).isOne());
       assertThat(scripts).doesNotContain("add rule " + DetourRules.TABLE);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HEALTHY, 1, '[]', false", "ABSENT,  0, '[skip dead pods]', true"})
+  void kernelWithoutDup_runsAllThatTheDataPlaneAllows(
+      CheckReport.KubeProxy proxy, int skipped, String ruledOut, boolean noGateway) {
+    var reports = ThreeNodes.reports();
+    var loopback =
+        new Link("lo", 1, MacAddress.ZERO, true, true, List.of(Cidr.parse("10.9.0.11/24")));
+    var noRing =
+        new NodeRulesStatus(NodeProblems.NO_DUP_MODULE, false, Set.of(), Set.of(), Map.of(), false);
+    reports.replaceAll(
+        (node, report) ->
+            new SpeakerReport(node, report.memberId(), List.of(loopback), false)
+                .withNodeRules(Optional.of(noRing))
+                .withChecks(
+                    Optional.empty(),
+                    new CheckReport(CheckReport.Result.UNKNOWN, proxy, Map.of(), List.of())));
+    var routed =
+        new NodeRulesAddress(
+            WEB.address().next(), false, List.of(), List.of(), IpAddress.tryParse("10.9.0.254"));
+    var nft = FakeNft.refusing("dup to", "No such file or directory");
+    var options = new AddressRules.Options(true, true, true, ThreeNodes.TIMEOUT);
+    try (var rules =
+        AddressRules.start(
+            "a",
+            options,
+            nft,
+            new IdleWire(),
+            new FakeNetwork(),
+            podRules(true, nft, unwanted -> 0))) {
+      rules.updateReports(reports);
+      rules.updateDeadNodes(Set.of("b"));
+      rules.updateTable(List.of(WEB, routed));
+
+      var status = await().until(rules::status, each -> each.pingableAddresses() == 1);
+      assertThat(status.skippedPods()).hasSize(skipped);
+      assertThat(status.virtualMacs().problem()).isEmpty();
+      assertThat(status.problems().keySet()).hasToString(ruledOut);
+      assertThat(status.gateways())
+          .singleElement()
+          .matches(
+              gateway -> gateway.problem().equals(CheckReport.KubeProxy.REPLACED) == noGateway);
     }
   }
 

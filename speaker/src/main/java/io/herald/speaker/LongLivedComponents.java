@@ -216,7 +216,8 @@ public final class LongLivedComponents implements AutoCloseable {
         closeOnExit(
             ConnectionRules.start(
                 node, Nft.INSTALLED, () -> new PathProbeSender(packets), silentNodeTimeout));
-    var selfTest = closeOnExit(new RuleSelfTest(options, Nft.INSTALLED));
+    var selfTest =
+        closeOnExit(new RuleSelfTest(options, Nft.INSTALLED, addressRules::isKubeProxyReplaced));
     selfTest.start();
     nodeRules = new NodeRules(connectionRules, addressRules, silentPods, selfTest);
   }

@@ -125,7 +125,9 @@ final class StatusRegistration {
   private void prematureTakeovers() {
     var premature =
         new PrematureTakeovers(
+            node,
             components.clusterState,
+            components.nodeRules().isPresent(),
             (formerOwner, family) ->
                 components
                     .nodeRules()
@@ -165,7 +167,7 @@ final class StatusRegistration {
     SpreadMetrics.registerAddressRules(registrar, rules.addressRules()::status);
     SpreadMetrics.registerSilentPods(registrar, rules.silentPods()::report);
     StateSections.registerSpread(state, shares, spreadProblem);
-    StateSections.registerNodeRules(state, node, rules, spreadProblem);
+    StateSections.registerNodeRules(state, node, rules, components.clusterState, spreadProblem);
   }
 
   /**

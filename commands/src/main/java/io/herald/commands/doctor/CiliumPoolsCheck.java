@@ -6,10 +6,12 @@ import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Checks whether Cilium assigns addresses to Services too. Cilium starts to do so for every
- * LoadBalancer Service as soon as one CiliumLoadBalancerIPPool exists.
+ * Checks whether Cilium assigns addresses to Herald's Services too. Cilium starts to do so as soon
+ * as one CiliumLoadBalancerIPPool exists. Even a pool that is disabled or selects other Services
+ * counts, because Cilium then removes the addresses that are in none of its usable pools.
  */
 public final class CiliumPoolsCheck {
   private static final String GROUP = "/apis/cilium.io";
@@ -18,21 +20,28 @@ public final class CiliumPoolsCheck {
   private CiliumPoolsCheck() {}
 
   /**
-   * Returns one warning if a CiliumLoadBalancerIPPool exists, and none if there is no such pool or
-   * its CRD is not installed. If the user may not list the pools, it passes a message to {@code
-   * note} instead.
+   * Returns one warning if a CiliumLoadBalancerIPPool exists and Cilium handles the same Services
+   * as Herald. If the user may not list the pools, it passes a message to {@code note} instead.
+   *
+   * @param config reads Cilium's settings. It is called only if the cluster may have a pool
+   * @param loadBalancerClass the class that Herald serves, or an empty string
    */
-  public static List<Problem> findings(ClusterAccess cluster, Consumer<String> note)
+  public static List<Problem> findings(
+      ClusterAccess cluster,
+      Supplier<CiliumConfigMap> config,
+      String loadBalancerClass,
+      Consumer<String> note)
       throws AccessException {
     for (String version : VERSIONS) {
       try {
         return cluster.list(GROUP + "/" + version + "/ciliumloadbalancerippools").stream()
             .limit(1)
+            .filter(pool -> config.get().assignsAddresses(loadBalancerClass))
             .map(pool -> warning(pool.at("metadata").text("name")))
             .toList();
       } catch (AccessException e) {
         if (e.isUnauthorizedOrForbidden()) {
-          if (mayBeInstalled(cluster)) {
+          if (mayBeInstalled(cluster) && config.get().assignsAddresses(loadBalancerClass)) {
             note.accept(
                 "skipped the check of whether Cilium assigns addresses; it needs the permission to list CiliumLoadBalancerIPPools");
           }
@@ -64,6 +73,6 @@ public final class CiliumPoolsCheck {
         ProblemCode.OTHER_LOAD_BALANCER,
         "CiliumLoadBalancerIPPool " + pool,
         "Cilium assigns addresses as well: both would overwrite the status of the same Services",
-        "delete Cilium's pools and put their ranges in an IPAddressPool, or let one of the two serve a spec.loadBalancerClass of its own");
+        "delete Cilium's pools and put their ranges in an IPAddressPool, or set Cilium's defaultLBServiceIPAM to none, so that it serves only its own load balancer classes (docs/cilium.md)");
   }
 }

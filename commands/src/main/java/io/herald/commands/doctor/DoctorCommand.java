@@ -99,7 +99,12 @@ public final class DoctorCommand extends ClusterSubcommand {
                 ? DeadEndpointsCheck::findingWhenEnabled
                 : DeadEndpointsCheck::findingWhenDisabled)
         .ifPresent(findings::add);
-    findings.addAll(CiliumPoolsCheck.findings(client.cluster(), progress::note));
+    findings.addAll(
+        CiliumPoolsCheck.findings(
+            client.cluster(),
+            () -> CiliumConfigMap.read(client.cluster(), workloads),
+            speakers.settings().loadBalancerClass(),
+            progress::note));
     if (speakers.allocator().flatMap(view -> view.document().problems()).isEmpty()) {
       // The allocator has not reported its problems, so derive the Services' problems from the
       // Service objects in the API.

@@ -1,6 +1,7 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.doctor.CiliumConfigMap;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
@@ -42,6 +43,7 @@ record ClusterFacts(
     Set<String> speakerNodes,
     List<String> webhooks,
     String kubeProxyConfig,
+    CiliumConfigMap cilium,
     List<Tree> pools,
     boolean hasConfigMap,
     List<String> finalizedServices) {
@@ -64,6 +66,7 @@ record ClusterFacts(
         Set.of(),
         List.of(),
         "",
+        CiliumConfigMap.UNKNOWN,
         List.of(),
         false,
         List.of());
@@ -102,6 +105,7 @@ record ClusterFacts(
             .map(webhook -> webhook.at("metadata").text("name"))
             .toList(),
         kubeProxyConfig(cluster),
+        CiliumConfigMap.read(cluster, workloads),
         cluster
             .find("/apis/metallb.io/v1beta1/namespaces/" + namespace + "/ipaddresspools")
             .orElse(Tree.EMPTY)

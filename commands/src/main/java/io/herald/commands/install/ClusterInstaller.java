@@ -136,7 +136,13 @@ final class ClusterInstaller {
   /** Runs every check, and returns whether the test of admission was conclusive. */
   private boolean check(InstallFindings findings, SavedObjects saved) throws IOException {
     new InstallChecks(facts, findings).run(options, plan.features(), source, plan.daemonSet());
-    CiliumPoolsCheck.findings(client.cluster(), findings::skipped)
+    Tree settings =
+        client
+            .cluster()
+            .find("/api/v1/namespaces/" + facts.namespace() + "/configmaps/herald-settings")
+            .orElse(Tree.EMPTY);
+    String loadBalancerClass = settings.at("data").text("HERALD_SERVICES_LOAD_BALANCER_CLASS");
+    CiliumPoolsCheck.findings(client.cluster(), facts::cilium, loadBalancerClass, findings::skipped)
         .forEach(
             cilium ->
                 findings.problem(cilium.subject() + ": " + cilium.message() + "; " + cilium.fix()));

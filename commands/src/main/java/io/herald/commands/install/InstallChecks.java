@@ -141,6 +141,9 @@ final class InstallChecks {
 
   private void kubeProxy() {
     Matcher mode = Pattern.compile("(?m)^ *mode: *\"?(\\w*)").matcher(facts.kubeProxyConfig());
+    if (facts.kubeProxyConfig().isEmpty() && facts.cilium().replacesKubeProxy()) {
+      return;
+    }
     if (!mode.find()) {
       findings.unchecked(
           "kube-proxy's mode, which could not be read from ConfigMap kube-system/kube-proxy; if it is ipvs,"

@@ -82,7 +82,11 @@ public final class InstallCommand extends Subcommand {
       features = begun.plan().features();
     }
     if (!options.check) {
-      say(InstallSummary.nodeRules(features, askSpeakers(kubeconfig, facts.namespace())));
+      say(
+          InstallSummary.nodeRules(
+              features,
+              askSpeakers(kubeconfig, facts.namespace()),
+              facts.cilium().replacesKubeProxy()));
       InstallSummary.result(options, features, facts).forEach(this::say);
     }
   }

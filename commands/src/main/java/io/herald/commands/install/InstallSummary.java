@@ -1,5 +1,7 @@
 package io.herald.commands.install;
 
+import io.herald.commands.report.NodeRulesNotes;
+import io.herald.model.state.NodeProblems;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.util.ArrayList;
@@ -14,19 +16,34 @@ final class InstallSummary {
   /**
    * Returns a line that says whether connections survive when an address moves. It promises that
    * only if every speaker reports that its node rules are loaded.
+   *
+   * @param ciliumForwards whether Cilium's settings say that it replaces kube-proxy
    */
-  static String nodeRules(InstallFeatures features, Speakers speakers) {
+  static String nodeRules(InstallFeatures features, Speakers speakers, boolean ciliumForwards) {
+    if (ciliumForwards || NodeRulesNotes.replacesKubeProxy(speakers)) {
+      return "the node rules are %s; Cilium replaces kube-proxy, so its settings decide whether connections survive when an address moves (docs/cilium.md)"
+          .formatted(features.rules() == InstallFeatures.Rules.OFF ? "off" : "on");
+    }
     if (features.rules() == InstallFeatures.Rules.OFF) {
       return "the node rules are off, so every move of an address cuts its connections, even if its node was only briefly"
           + " unreachable; --node-rules turns them on, and gives the speakers NET_ADMIN";
     }
     Optional<SpeakerView> failing =
         speakers.answering().stream()
-            .filter(view -> !view.document().rings().problem().isEmpty())
+            .filter(view -> NodeProblems.isFault(view.document().rings().problem()))
             .findFirst();
     if (failing.isPresent()) {
       return "warning: connections will not survive when an address moves, because the node rules do not work on %s: %s"
           .formatted(failing.get().node(), failing.get().document().rings().problem());
+    }
+    Optional<String> limit =
+        speakers.answering().stream()
+            .map(view -> view.document().rings().problem())
+            .filter(reason -> !reason.isEmpty())
+            .findFirst();
+    if (limit.isPresent()) {
+      return "the node rules are on, but cannot keep connections when an address moves, because "
+          + limit.get();
     }
     boolean confirmed =
         !speakers.all().isEmpty()

@@ -2,16 +2,18 @@ package io.herald.commands.report;
 
 import io.herald.model.json.Records;
 import io.herald.model.noderules.SilentPod;
-import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.state.NodeProblems;
 import io.herald.model.state.StateDocument;
+import io.herald.model.state.StateDocument.Rings;
+import io.herald.speaker.status.ReportedChecks;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Describes the effects of the node rules, which are Herald's nftables rules on each node, in
@@ -23,6 +25,14 @@ public final class NodeRulesNotes {
       "Note: the node rules are off, so every move of an address cuts its connections, even if its node was only briefly unreachable."
           + " Turn them on with bin/install --node-rules, the Helm value speaker.nodeRules.enabled, or an overlay (docs/upgrade.md#turn-on-the-node-rules).";
 
+  private static final String NO_MODULE =
+      "Note: the kernel of %s has no module nft_dup_ipv4, so moving an address cuts its connections, and addresses are not spread."
+          + " The other node rules do not need that module (docs/failover.md#kernel-modules).";
+
+  private static final String CILIUM_DROPS_PROBES =
+      "Note: none of the probes from %s come back, so Cilium probably translates the Services in place of kube-proxy, and moving an address may cut its connections."
+          + " Cilium keeps them if it uses DSR with Maglev, and Herald does if Cilium's kubeProxyReplacement is false (docs/cilium.md).";
+
   private NodeRulesNotes() {}
 
   /**
@@ -31,7 +41,7 @@ public final class NodeRulesNotes {
    * answer ping.
    */
   public static List<String> explain(Service service, Speakers speakers) {
-    List<String> lines = new ArrayList<>(withoutKubeProxy(speakers));
+    List<String> lines = new ArrayList<>();
     ServiceCondition mac = service.conditions().get(ServiceCondition.VIRTUAL_MAC);
     if (mac != null) {
       lines.add(
@@ -70,9 +80,13 @@ public final class NodeRulesNotes {
 
   /**
    * Returns a note that moving an address breaks its connections, if Herald's nftables rules, which
-   * preserve them, are turned off or do not work on a node.
+   * preserve them, are turned off or do not work on a node. Where Cilium replaces kube-proxy,
+   * {@link ReportedChecks#dataPlaneNotes} says that instead.
    */
   public static Optional<String> note(Speakers speakers) {
+    if (replacesKubeProxy(speakers)) {
+      return Optional.empty();
+    }
     return speakers.answering().stream()
         .filter(NodeRulesNotes::lacksOptionalRules)
         .findFirst()
@@ -80,7 +94,35 @@ public final class NodeRulesNotes {
             view ->
                 "Note: moving an address cuts its connections, because the node rules do not work on %s: %s."
                     .formatted(view.node(), view.document().rings().problem()))
+        .or(
+            () ->
+                noteAbout(
+                    speakers,
+                    rings -> rings.problem().equals(NodeProblems.NO_DUP_MODULE),
+                    NO_MODULE))
+        .or(() -> noteAbout(speakers, Rings::droppedByCilium, CILIUM_DROPS_PROBES))
         .or(() -> areOff(speakers) ? Optional.of(RULES_ARE_OFF) : Optional.empty());
+  }
+
+  /** Returns whether Cilium replaces kube-proxy on the node of every speaker that responds. */
+  public static boolean replacesKubeProxy(Speakers speakers) {
+    ReportedChecks checks = new ReportedChecks(speakers);
+    return !speakers.answering().isEmpty()
+        && speakers.answering().stream()
+            .allMatch(view -> checks.dataPlane(view.node()).replacesKubeProxy());
+  }
+
+  /** Fills in the nodes that a note concerns, and returns no note if there are none. */
+  private static Optional<String> noteAbout(
+      Speakers speakers, Predicate<Rings> concerned, String note) {
+    List<String> nodes =
+        speakers.answering().stream()
+            .filter(view -> concerned.test(view.document().rings()))
+            .map(SpeakerView::node)
+            .toList();
+    return nodes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(note.formatted(NodeProblems.names(nodes.stream())));
   }
 
   /**
@@ -102,19 +144,7 @@ public final class NodeRulesNotes {
    * spread traffic over several nodes, and the speaker then reports the failure as a problem.
    */
   private static boolean lacksOptionalRules(SpeakerView view) {
-    return !view.document().rings().problem().isEmpty()
+    return NodeProblems.isFault(view.document().rings().problem())
         && view.document().spreadProblem().isEmpty();
-  }
-
-  private static List<String> withoutKubeProxy(Speakers speakers) {
-    return speakers.answering().stream()
-            .filter(view -> !view.document().rules().failures().isEmpty())
-            .flatMap(view -> view.document().speakers().stream())
-            .anyMatch(report -> report.checks().kubeProxy() == KubeProxy.ABSENT)
-        ? List.of(
-            "Spreading, skipping dead pods, virtual MAC addresses and ping are unsupported, because "
-                + KubeProxy.REPLACED
-                + ".")
-        : List.of();
   }
 }

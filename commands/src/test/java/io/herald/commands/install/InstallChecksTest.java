@@ -6,7 +6,9 @@ import static io.herald.commands.install.InstallFixtures.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.herald.commands.doctor.CiliumConfigMap;
 import io.herald.kubernetes.access.Tree;
+import io.herald.speaker.status.Speakers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,7 @@ class InstallChecksTest {
   private final List<String> webhooks = new ArrayList<>();
   private final List<Tree> pools = new ArrayList<>();
   private String loadedImage = "";
+  private CiliumConfigMap cilium = CiliumConfigMap.UNKNOWN;
 
   private ClusterFacts facts() {
     return new ClusterFacts(
@@ -44,6 +47,7 @@ class InstallChecksTest {
         Set.of("a"),
         webhooks,
         kubeProxy,
+        cilium,
         pools,
         false,
         finalized);
@@ -108,6 +112,17 @@ class InstallChecksTest {
     kubeProxy = config.replace(';', '\n');
 
     assertThat(check("").replaceFirst("( without|, which).*", "")).isEqualTo(finding);
+  }
+
+  @Test
+  void ciliumReplacesKubeProxy_noModeIsMissed_andNoConnectionIsPromised() {
+    kubeProxy = "";
+    cilium = new CiliumConfigMap(yaml("{kube-proxy-replacement: 'true'}"));
+
+    assertThat(check("")).isEmpty();
+    var features = InstallFeatures.of(options(""), Optional.empty());
+    assertThat(InstallSummary.nodeRules(features, new Speakers(List.of()), true))
+        .startsWith("the node rules are on; Cilium replaces kube-proxy");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.herald.datapath.connections;
 import io.herald.datapath.connections.Reconciler.Inputs;
 import io.herald.datapath.connections.routing.PathProbe;
 import io.herald.datapath.connections.script.Ruleset;
+import io.herald.datapath.kernel.DupModule;
 import io.herald.datapath.kernel.Kernel;
 import io.herald.datapath.kernel.NfTables;
 import io.herald.datapath.kernel.Nft;
@@ -68,6 +69,7 @@ public final class ConnectionRules implements AutoCloseable {
             nft,
             Kernel::read,
             Kernel::tcpLoose,
+            DupModule::mayBeLoadable,
             senders,
             silentNodeTimeout,
             System::nanoTime);

@@ -6,6 +6,7 @@ import io.herald.datapath.connections.routing.PathProbePlan;
 import io.herald.datapath.connections.routing.RuleLayout.Netfilter;
 import io.herald.datapath.connections.routing.Target;
 import io.herald.datapath.connections.script.Ruleset;
+import io.herald.datapath.kernel.DupModule;
 import io.herald.datapath.kernel.Kernel;
 import io.herald.datapath.kernel.Nft;
 import io.herald.datapath.kernel.host.HostState;
@@ -20,6 +21,7 @@ import io.herald.model.report.DataPlane;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
+import io.herald.model.state.NodeProblems;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -36,6 +38,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The control loop for the nftables rules that pass packets between nodes. Each call of {@link
@@ -177,6 +180,7 @@ final class Reconciler {
   private final Nft nft;
   private final Supplier<HostState> kernel;
   private final BooleanSupplier tcpLoose;
+  private final BooleanSupplier dupMayBeLoadable;
   private final LongSupplier clock;
   private final Installer installer;
   private final PathProber pathProber;
@@ -192,6 +196,7 @@ final class Reconciler {
   private Optional<Goal> goal = Optional.empty();
 
   private int consecutiveFailures;
+  private boolean wasSupported;
   private boolean canReject;
   private String spreadingProblem = "";
   private OptionalLong hostReadAt = OptionalLong.empty();
@@ -203,6 +208,7 @@ final class Reconciler {
       Nft nft,
       Supplier<HostState> kernel,
       BooleanSupplier tcpLoose,
+      BooleanSupplier dupMayBeLoadable,
       Supplier<Consumer<List<PathProbe>>> senders,
       Duration silentNodeTimeout,
       LongSupplier clock) {
@@ -210,6 +216,7 @@ final class Reconciler {
     this.nft = nft;
     this.kernel = kernel;
     this.tcpLoose = tcpLoose;
+    this.dupMayBeLoadable = dupMayBeLoadable;
     this.clock = clock;
     installer = new Installer(nft);
     pathProber = new PathProber(nft, senders.get(), clock);
@@ -286,7 +293,11 @@ final class Reconciler {
     try {
       boolean reached = install(goal.get(), next.reports(), now);
       boolean ringChanged = probeRings(next);
-      consecutiveFailures = 0;
+      // Keep counting while new tables are being filled. If the kernel refuses only their last
+      // transaction, they would otherwise be loaded again and again without a report.
+      if (reached || activeRuleset().isPresent()) {
+        consecutiveFailures = 0;
+      }
       return ringChanged || !reached;
     } catch (IOException e) {
       log.atDebug().setCause(e).log("cannot change the node rules");
@@ -319,8 +330,11 @@ final class Reconciler {
       if (problem.isEmpty()) {
         state = new Ready(Set.of());
         consecutiveFailures = 0;
+        wasSupported = true;
       } else {
-        suspend(new Unsupported(problem, now));
+        boolean lacksModule =
+            !wasSupported && DupModule.isMissing(nft) && !dupMayBeLoadable.getAsBoolean();
+        suspend(new Unsupported(lacksModule ? NodeProblems.NO_DUP_MODULE : problem, now));
       }
       canReject = isSupported() && Kernel.accepts(nft, Ruleset.rejectSample());
       spreadingProblem = Kernel.spreadingProblem();
@@ -333,9 +347,10 @@ final class Reconciler {
    */
   private void suspend(State next) {
     if (!next.problem().equals(state.problem())) {
-      log.atWarn()
+      log.atLevel(NodeProblems.isFault(next.problem()) ? Level.WARN : Level.INFO)
           .addKeyValue("reason", next.problem())
-          .log("this node cannot spread addresses, or keep connections when an address moves");
+          .log(
+              "this node cannot spread addresses, or pass the packets of a moved address to other nodes");
     }
     state = next;
     pathProber.reset();

@@ -15,6 +15,7 @@ import io.herald.model.report.PathResult.Delivery;
 import io.herald.model.report.PodReach;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
+import io.herald.model.state.NodeProblems;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ class ReconcilerTest {
   private final Map<String, SpeakerReport> reports = ThreeNodes.reports();
   private long now;
   private int failuresToCome;
+  private boolean refusesDup;
   private boolean tcpLoose = true;
   private Duration latency = Duration.ZERO;
   private String probeListing = ARRIVED + SEARCHED;
@@ -51,6 +53,7 @@ class ReconcilerTest {
           FakeNft.running(this::nft),
           () -> HostState.PLAIN,
           () -> tcpLoose,
+          () -> false,
           () -> probes -> {},
           ThreeNodes.TIMEOUT,
           () -> now);
@@ -58,6 +61,9 @@ class ReconcilerTest {
   private String nft(String script, String... arguments) throws IOException {
     now += latency.toNanos();
     commands.add(arguments[0]);
+    if (refusesDup && script.contains("dup to")) {
+      throw new IOException("Could not process rule: No such file or directory");
+    }
     if (arguments[0].equals("--file")) {
       if (failuresToCome > 0) {
         failuresToCome--;
@@ -153,6 +159,22 @@ class ReconcilerTest {
     now += Reconciler.RETRY_INTERVAL.toNanos();
     assertThat(rounds(10)).isEqualTo(Outcome.CURRENT);
     assertThat(reconciler.status()).extracting("problem", "settled").containsExactly("", true);
+  }
+
+  @Test
+  void kernelWithoutDup_isNoFault_unlessTheRulesHaveWorked() throws InterruptedException {
+    refusesDup = true;
+    assertThat(rounds(2)).isEqualTo(Outcome.UNSUPPORTED);
+    assertThat(reconciler.status().problem()).isEqualTo(NodeProblems.NO_DUP_MODULE);
+
+    refusesDup = false;
+    now += Reconciler.RETRY_INTERVAL.toNanos();
+    assertThat(rounds(10)).isEqualTo(Outcome.CURRENT);
+
+    refusesDup = true;
+    tables.clear();
+    assertThat(rounds(100)).isEqualTo(Outcome.UNSUPPORTED);
+    assertThat(reconciler.status().problem()).matches(NodeProblems::isFault);
   }
 
   @Test

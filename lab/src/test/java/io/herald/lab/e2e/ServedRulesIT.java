@@ -3,6 +3,7 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.apiserver.json.Json;
@@ -19,6 +20,8 @@ import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -272,37 +275,39 @@ class ServedRulesIT {
     }
   }
 
-  /** The lab's rules stay when kube-proxy stops, and stand for Cilium's translation. */
+  /**
+   * Imitates Cilium without kube-proxy: the nodes have its interface and its agent's health port,
+   * and kube-proxy's ports are closed. The lab's rules stay when kube-proxy stops, and stand for
+   * Cilium's translation.
+   */
   @Test
   @Order(7)
-  void ciliumReplacesKubeProxy_theFeaturesAreOff_andNoProbeGoesUnanswered() {
+  @Tag("gate")
+  void ciliumReplacesKubeProxy_pingAndVirtualMacsWork_withoutAProblemOrAProbe() {
+    List<HttpServer> agents = new ArrayList<>();
     lab.kubectl("annotate", "service", "open", "herald.io/spread=true").orThrow("kubectl");
     try {
       for (Node node : lab.nodes()) {
         node.namespace().ip("link add cilium_host type veth peer name cilium_net");
+        agents.add(node.namespace().call(ServedRulesIT::startAgent));
         lab.software(node).stop(NodeSoftware.KUBE_PROXY);
         lab.speaker(node).kill();
+        node.namespace().run("nft", "delete table inet herald-ping").orThrow("nft");
       }
       lab.nodes().forEach(node -> lab.speaker(node).start());
       cluster.expect().awaitMembers(3);
       cluster.expect().awaitReady();
-      awaitCondition("NodeUnsupported");
       eventually(
           () ->
               assertThat(lab.api().get("v1", "Service", "default", "open").orElseThrow().toString())
                   .contains("cannot spread: an eBPF data plane replaces kube-proxy"));
-      awaitMac(OPEN.get(0), a.host().addresses().mac());
-      eventually(
-          () ->
-              assertThat(a.namespace().run("nft", "list tables").output())
-                  .doesNotContain("herald-ping"));
       // The allocator's plan has arrived, so the speakers would probe by now.
       String counting =
           """
           add table netdev cilium
           add chain netdev cilium c { type filter hook ingress device eth0 priority -10; }
           add rule netdev cilium c ip daddr %s counter drop
-          add rule netdev cilium c ip saddr 198.19.255.254 counter
+          add rule netdev cilium c ip saddr 198.19.255.254 counter drop
           """;
       var api = lab.api().get("v1", "Service", "default", "kubernetes").orElseThrow();
       b.namespace()
@@ -315,13 +320,43 @@ class ServedRulesIT {
               () ->
                   assertThat(b.namespace().run("nft", "list table netdev cilium").orThrow("nft"))
                       .doesNotContainPattern("packets [1-9]"));
+
+      pinNeighbors();
+      OPEN.forEach(
+          address -> eventually(() -> assertThat(ping(address)).contains("3 received, 0%")));
       awaitServers(a, b, c);
+      for (Node node : lab.nodes()) {
+        eventually(
+            () ->
+                assertThat(
+                        node.namespace()
+                            .run("curl", "-sm10", "http://127.0.0.1:8558/metrics")
+                            .output())
+                    .containsPattern("(?m)^herald_spread_problem 0")
+                    .doesNotContainPattern("herald_problems.*(Rules|Probes|Proxy|Cilium|Agent)"));
+      }
     } finally {
       b.namespace().run("nft", "delete table netdev cilium");
       lab.kubectl("annotate", "service", "open", "herald.io/spread-");
-      lab.nodes().forEach(node -> lab.software(node).start(NodeSoftware.KUBE_PROXY));
+      for (Node node : lab.nodes()) {
+        lab.software(node).start(NodeSoftware.KUBE_PROXY);
+        node.namespace().run("ip", "link", "delete", "cilium_host");
+      }
+      agents.forEach(agent -> agent.stop(0));
     }
-    awaitCondition("True");
+  }
+
+  /** Serves the health port of Cilium's agent in the calling thread's network namespace. */
+  private static HttpServer startAgent() throws IOException {
+    var agent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9879), 0);
+    agent.createContext(
+        "/healthz",
+        exchange -> {
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    agent.start();
+    return agent;
   }
 
   /** This test runs last, because its changes are not undone. */

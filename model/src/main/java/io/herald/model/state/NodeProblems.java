@@ -47,12 +47,24 @@ public final class NodeProblems {
           "nft_reject_ipv4",
           "nft_reject_ipv6");
 
+  /** The reason that a speaker reports if its kernel cannot pass packets to other nodes. */
+  public static final String NO_DUP_MODULE = "the kernel has no module nft_dup_ipv4";
+
   private static final String LOAD_MODULES =
       "load the kernel modules "
           + String.join(" ", KERNEL_MODULES)
           + " at boot, because SELinux can keep a speaker from loading them (docs/failover.md#kernel-modules)";
 
   private NodeProblems() {}
+
+  /**
+   * Returns whether a speaker's reason for not running some rules is a fault. The data plane and a
+   * kernel that was built without a module are not faults, because the operator has nothing to
+   * repair. The commands describe them in a note.
+   */
+  public static boolean isFault(String reason) {
+    return !reason.isEmpty() && !reason.equals(KubeProxy.REPLACED) && !reason.equals(NO_DUP_MODULE);
+  }
 
   public static List<Problem> ofInterfaces(String node, List<WireFault> faults) {
     return faults.stream()
@@ -92,7 +104,7 @@ public final class NodeProblems {
    */
   public static List<Problem> ofRules(String node, Rules rules, Rings rings, String spreadProblem) {
     List<Problem> problems = new ArrayList<>();
-    if (!spreadProblem.isEmpty()) {
+    if (isFault(spreadProblem)) {
       problems.add(
           Problem.warning(
               ProblemCode.RULES_FAILED,
@@ -100,9 +112,10 @@ public final class NodeProblems {
               "it cannot spread addresses: " + spreadProblem,
               "remove that cause on the node (docs/spreading.md has the requirements), or turn spreading off"));
     }
-    if (rings.problem().isEmpty()) {
+    if (!isFault(rings.problem())) {
       Map<String, StateDocument.Failure> byPurpose = new TreeMap<>();
       Stream.concat(rules.failures().stream(), rules.selfTest().failures().stream())
+          .filter(failure -> isFault(failure.error()))
           .forEach(failure -> byPurpose.put(failure.purpose(), failure));
       byPurpose
           .values()
@@ -118,10 +131,7 @@ public final class NodeProblems {
               node,
               "its node rules do not work, so an address that moves to it loses its connections: "
                   + rings.problem(),
-              (rings.problem().equals(KubeProxy.REPLACED)
-                      ? ""
-                      : LOAD_MODULES + ", give the speakers NET_ADMIN, or ")
-                  + "turn the node rules off"));
+              LOAD_MODULES + ", give the speakers NET_ADMIN, or turn the node rules off"));
     }
     for (GatewayStatus gateway : rules.gateways()) {
       if (!gateway.problem().isEmpty()) {
@@ -241,7 +251,8 @@ public final class NodeProblems {
         .toList();
   }
 
-  private static String names(Stream<String> all) {
+  /** Joins the first few names in alphabetical order, and counts the others. */
+  public static String names(Stream<String> all) {
     List<String> names = all.distinct().sorted().toList();
     return names.size() <= MAX_NAMED
         ? String.join(", ", names)

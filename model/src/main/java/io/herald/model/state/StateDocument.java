@@ -193,8 +193,10 @@ public record StateDocument(
    * @param enabled whether Herald's nftables rules are turned on
    * @param problem why the rules cannot be loaded, or an empty string
    * @param segments the nodes to which packets are forwarded, for each interface and IP family
+   * @param droppedByCilium whether Cilium seems to drop the probes that test this forwarding
    */
-  public record Rings(boolean enabled, String problem, List<Ring> segments) {}
+  public record Rings(
+      boolean enabled, String problem, List<Ring> segments, boolean droppedByCilium) {}
 
   /**
    * The nodes whose TCP connections survive when one of their addresses moves to the interface

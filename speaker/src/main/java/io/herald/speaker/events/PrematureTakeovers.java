@@ -7,11 +7,13 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
+import io.herald.model.report.DataPlane;
 import io.herald.model.state.ClusterState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -40,7 +42,9 @@ public final class PrematureTakeovers implements AnnouncerListener {
 
   private record Takeover(IpAddress address, long at) {}
 
+  private final String self;
   private final ClusterState cluster;
+  private final boolean hasNodeRules;
   private final BiPredicate<String, IpFamily> keepsConnections;
   private final Consumer<String> warn;
   private final LongSupplier nanoTime;
@@ -57,12 +61,16 @@ public final class PrematureTakeovers implements AnnouncerListener {
    * @param warn publishes a Kubernetes event with the given message
    */
   public PrematureTakeovers(
+      String self,
       ClusterState cluster,
+      boolean hasNodeRules,
       BiPredicate<String, IpFamily> keepsConnections,
       Consumer<String> warn,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
+    this.self = self;
     this.cluster = cluster;
+    this.hasNodeRules = hasNodeRules;
     this.keepsConnections = keepsConnections;
     this.warn = warn;
   }
@@ -86,7 +94,8 @@ public final class PrematureTakeovers implements AnnouncerListener {
   public synchronized void nodeReturned(String node) {
     long now = nanoTime.getAsLong();
     Takeover last = byFormerOwner.remove(node);
-    if (last != null && now - last.at() < WINDOW.toNanos()) {
+    Optional<String> advice = advice(DataPlane.of(self, cluster.speakers()), hasNodeRules);
+    if (advice.isPresent() && last != null && now - last.at() < WINDOW.toNanos()) {
       count++;
       Problem problem =
           Problem.warning(
@@ -94,10 +103,29 @@ public final class PrematureTakeovers implements AnnouncerListener {
               node,
               "%s was back %d ms after another node took over %s, which reset the open connections"
                   .formatted(node, Duration.ofNanos(now - last.at()).toMillis(), last.address()),
-              "to keep them, turn on the node rules (bin/install --node-rules, or the Helm value speaker.nodeRules.enabled), or delay takeovers with HERALD_LIVENESS_TAKEOVER_DELAY");
+              advice.get());
       recent.put(node, new Report(problem, now));
       warn.accept(problem.line());
     }
+  }
+
+  /**
+   * Returns how the operator can keep the connections in a takeover. The result is empty if Cilium
+   * already keeps them, so that there is nothing to report.
+   */
+  static Optional<String> advice(DataPlane dataPlane, boolean hasNodeRules) {
+    if (dataPlane == DataPlane.CILIUM_DSR) {
+      return Optional.empty();
+    }
+    String alternative = "";
+    if (dataPlane.replacesKubeProxy()) {
+      alternative = "let Cilium use DSR with Maglev (docs/cilium.md), or ";
+    } else if (!hasNodeRules) {
+      alternative =
+          "turn on the node rules (bin/install --node-rules, or the Helm value speaker.nodeRules.enabled), or ";
+    }
+    return Optional.of(
+        "to keep them, " + alternative + "delay takeovers with HERALD_LIVENESS_TAKEOVER_DELAY");
   }
 
   public synchronized List<Problem> problems() {

@@ -25,7 +25,10 @@ import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.problem.Problem;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.CiliumReport;
 import io.herald.model.report.DataPlane;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.runtime.RuntimeKind;
 import io.herald.model.state.ClusterState;
 import io.herald.model.state.FailedNode;
@@ -138,14 +141,6 @@ public final class StateSections {
     state.problems("allocator", () -> speaker.allocator().decision().problems());
     state.problems("conflicts", () -> speaker.conflicts(node));
     state.problems(
-        "probes",
-        () ->
-            NodeProblems.ofFilteredProbes(
-                node,
-                Optional.ofNullable(speaker.cluster().speakers().get(node))
-                    .map(report -> report.checks().filteredLinks())
-                    .orElse(List.of())));
-    state.problems(
         "heartbeats",
         () ->
             peers.problems(node, host -> nodesByHost(speaker.cluster()).getOrDefault(host, host)));
@@ -167,13 +162,22 @@ public final class StateSections {
    *     over several nodes, or an empty string
    */
   public static void registerNodeRules(
-      StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
-    state.section(StateSection.RINGS, () -> write(rings(rules.connectionRules().ringStatus())));
+      StateRegistry state,
+      String node,
+      NodeRules rules,
+      ClusterState cluster,
+      Supplier<String> spreadProblem) {
+    state.section(
+        StateSection.RINGS,
+        () -> {
+          RingStatus status = rules.connectionRules().ringStatus();
+          return write(rings(status, ciliumDropsProbes(node, cluster.speakers(), status)));
+        });
     state.section(StateSection.RULES, () -> write(rules(rules)));
     state.problems("rules", () -> ruleProblems(node, rules, spreadProblem.get()));
     state.problems(
-        "rings",
-        () -> NodeProblems.ofBlockedRings(node, rules.connectionRules().ringStatus().blocked()));
+        "probes",
+        () -> probeProblems(node, cluster.speakers(), rules.connectionRules().ringStatus()));
     state.problems(
         "copies",
         () -> NodeProblems.ofDroppedCopies(node, rules.connectionRules().droppedCopies()));
@@ -190,7 +194,38 @@ public final class StateSections {
   /** Returns the problems of the rules and gateways that do not work on this node. */
   public static List<Problem> ruleProblems(String node, NodeRules rules, String spreadProblem) {
     return NodeProblems.ofRules(
-        node, rules(rules), rings(rules.connectionRules().ringStatus()), spreadProblem);
+        node, rules(rules), rings(rules.connectionRules().ringStatus(), false), spreadProblem);
+  }
+
+  /** Returns the warnings that a filter drops this node's probes, unless Cilium explains that. */
+  static List<Problem> probeProblems(
+      String node, Map<String, SpeakerReport> reports, RingStatus rings) {
+    if (ciliumDropsProbes(node, reports, rings)) {
+      return List.of();
+    }
+    return Stream.concat(
+            NodeProblems.ofFilteredProbes(node, checks(node, reports).filteredLinks()).stream(),
+            NodeProblems.ofBlockedRings(node, rings.blocked()).stream())
+        .toList();
+  }
+
+  /**
+   * Returns whether Cilium seems to translate the Services on a node although kube-proxy's port
+   * answers. Cilium then drops all of Herald's probes. The result may only choose between messages,
+   * because a firewall can have the same effect.
+   */
+  private static boolean ciliumDropsProbes(
+      String node, Map<String, SpeakerReport> reports, RingStatus rings) {
+    return DataPlane.of(node, reports) == DataPlane.CILIUM_AND_KUBE_PROXY
+        && checks(node, reports).cilium().mode() == CiliumReport.Mode.UNKNOWN
+        && !rings.blocked().isEmpty()
+        && rings.rings().stream().allMatch(ring -> ring.nodes().isEmpty());
+  }
+
+  private static CheckReport checks(String node, Map<String, SpeakerReport> reports) {
+    return Optional.ofNullable(reports.get(node))
+        .map(SpeakerReport::checks)
+        .orElse(CheckReport.NONE);
   }
 
   public static void registerReplacedSpeakers(StateRegistry state, ReplacedSpeakers replaced) {
@@ -259,14 +294,15 @@ public final class StateSections {
     state.section(StateSection.POD_PROBES, () -> write(probes.get()));
   }
 
-  private static StateDocument.Rings rings(RingStatus status) {
+  private static StateDocument.Rings rings(RingStatus status, boolean droppedByCilium) {
     return new StateDocument.Rings(
         true,
         status.problem(),
         status.rings().stream()
             .map(
                 ring -> new StateDocument.Ring(ring.link(), ring.family().toString(), ring.nodes()))
-            .toList());
+            .toList(),
+        droppedByCilium);
   }
 
   private static <E> JsonElement each(Collection<E> elements, Function<E, Record> entry) {

@@ -122,7 +122,8 @@ public final class Catalogue {
       SPREAD.counter("herald_spread_bytes_total", "Bytes from clients in this node's share", "ip");
   public static final Metric SPREAD_PROBLEM =
       SPREAD.gauge(
-          "herald_spread_problem", "1 while this node cannot load some or all of the node rules");
+          "herald_spread_problem",
+          "1 while this node cannot load node rules that should work on it");
   public static final Metric SKIPPED_PODS =
       SPREAD.gauge("herald_skipped_pods", "Pods on dead nodes to which this node sends no clients");
   public static final Metric CONNTRACK_SWEEPS =

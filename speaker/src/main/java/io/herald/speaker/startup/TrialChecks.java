@@ -15,6 +15,7 @@ import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
+import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
 import io.herald.model.state.StateDocument;
@@ -180,7 +181,9 @@ final class TrialChecks {
    */
   static Map<SpeakerPart, PartState> ofState(StateDocument document) {
     Map<SpeakerPart, PartState> results = new HashMap<>();
-    if (document.rings().enabled()) {
+    // Leave out the rules of a node without kube-proxy. Releases differ in how they detect that and
+    // in which rules they load there, so a comparison would blame the update.
+    if (document.rings().enabled() && !document.rings().problem().equals(KubeProxy.REPLACED)) {
       results.put(Kind.NODE_RULES.part(), PartState.ofReported(document.rings().problem()));
       results.put(Kind.RULE_FEATURES.part(), ofFailures(document.rules().failures()));
     }

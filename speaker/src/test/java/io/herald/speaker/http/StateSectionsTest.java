@@ -8,6 +8,7 @@ import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.report.Move;
 import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.datapath.connections.RingStatus;
 import io.herald.health.heartbeat.ClusterIdentity;
 import io.herald.health.heartbeat.PeerStatus;
 import io.herald.health.heartbeat.PeerView;
@@ -28,6 +29,10 @@ import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.CiliumReport;
+import io.herald.model.report.DataPlane;
+import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
@@ -229,5 +234,40 @@ class StateSectionsTest {
   private static PeerView peer(String host, PeerStatus status) {
     return new PeerView(
         new InetSocketAddress(host, 7946), true, true, true, status, 1, ClusterIdentity.NONE, 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // The data plane, Cilium's mode, who returns probes, who does not, and the number of warnings.
+    "CILIUM_AND_KUBE_PROXY, UNKNOWN,           ,  b, 0",
+    "CILIUM_AND_KUBE_PROXY, UNKNOWN,           c, b, 2",
+    "CILIUM_AND_KUBE_PROXY, UNKNOWN,           ,  ,  1",
+    "CILIUM_AND_KUBE_PROXY, BESIDE_KUBE_PROXY, ,  b, 2",
+    "KUBE_PROXY,            UNKNOWN,           ,  b, 2"
+  })
+  void firewall_isBlamedForLostProbes_unlessCiliumMayDropThemAll(
+      DataPlane dataPlane, CiliumReport.Mode mode, String returns, String blocked, int warnings) {
+    var checks =
+        new CheckReport(
+                CheckReport.Result.UNKNOWN,
+                CheckReport.KubeProxy.HEALTHY,
+                Map.of(),
+                List.of(),
+                List.of(),
+                dataPlane,
+                List.of("eth0"))
+            .withCilium(new CiliumReport(mode, CiliumReport.Agent.HEALTHY));
+    var report =
+        new SpeakerReport("a", new MemberId("a:1#1"), List.of(), false)
+            .withChecks(Optional.empty(), checks);
+    var rings =
+        new RingStatus(
+            "",
+            List.of(new RingReport("eth0", IpFamily.IPV4, Stream.ofNullable(returns).toList())),
+            Stream.ofNullable(blocked)
+                .map(node -> new RingReport("eth0", IpFamily.IPV4, List.of(node)))
+                .toList());
+
+    assertThat(StateSections.probeProblems("a", Map.of("a", report), rings)).hasSize(warnings);
   }
 }

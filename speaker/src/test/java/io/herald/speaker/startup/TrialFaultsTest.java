@@ -129,6 +129,23 @@ class TrialFaultsTest {
         .hasSize(faults);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'', an eBPF data plane replaces kube-proxy, 0",
+    "'', the kernel has no module nft_dup_ipv4, 1",
+    "a kernel module is probably missing, the kernel has no module nft_dup_ipv4, 0"
+  })
+  void rulesThatEndWithTheUpdate_stopIt_unlessCiliumReplacesKubeProxy(
+      String old, String own, int faults) {
+    assertThat(compare(withRings(own), Map.of(pod("n", "old", true), withRings(old))).ofRevision())
+        .hasSize(faults);
+  }
+
+  private static Map<SpeakerPart, PartState> withRings(String problem) {
+    String state = "{rings: {enabled: true, problem: '%s'}}".formatted(problem);
+    return TrialChecks.ofState(StateDocument.read(Tree.parse(state).fields()));
+  }
+
   private static Map<SpeakerPart, PartState> withSelfTest(String result) {
     String state = "{rings: {enabled: true}, rules: {selfTest: %s}}".formatted(result);
     return TrialChecks.ofState(StateDocument.read(Tree.parse(state).fields()));
