@@ -16,6 +16,7 @@ import org.junit.platform.suite.api.Suite;
   ApiServerAddressIT.class,
   ManualYamlIT.class,
   WalkThroughsIT.class,
-  FluxIT.class
+  FluxIT.class,
+  CiliumIT.class
 })
 class ApiServerSuite {}

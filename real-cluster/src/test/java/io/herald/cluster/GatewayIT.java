@@ -73,7 +73,7 @@ class GatewayIT {
     theGatewayChangesItsMacAddress();
     aSmallerMtuDoesNotStopDownloads();
     aSpeakerRestarts();
-    workload.useVirtualMacs(true);
+    workload.useVirtualMacs(Target.ON_LAN, true);
     assertAllAnswered("with virtual MAC addresses");
     podsUseTheHostsNetwork();
     theAnnouncingNodeLosesPower();

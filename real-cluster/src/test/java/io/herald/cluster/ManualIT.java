@@ -37,6 +37,7 @@ class ManualIT {
           "README.md ### Remove it", "UninstallIT",
           "docs/install.md ## With kubectl", "TestCluster",
           "docs/releases.md", "ChartIT",
+          "docs/cilium.md", "CiliumIT",
           "docs/upgrade.md ### Upgrade", "UpgradePageIT",
           "docs/upgrade.md ### Go back", "UpgradePageIT",
           "docs/upgrade.md ### From Helm to kubectl", "OlderKubernetesIT",

@@ -8,6 +8,7 @@ import io.herald.cluster.spread.OpenConnections.Outcome;
 import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.HostNames;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.node.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -342,20 +343,51 @@ class MovesIT extends TrafficFixture {
   }
 
   @Test
-  @Order(7)
-  void ebpfDataPlanes_doctorNamesTheirLimits_andNothingIsPromised() {
+  @Order(1)
+  @Tag("gate")
+  void kubeProxyIsDead_anAddressLeavesWhenItsPodsAreReplaced() {
+    installAsTheReadmeSays();
+    settle();
+
+    withoutProxy(Machine.KUBE_PROXY, this::assertAddressLeavesWhenItsPodsAreReplaced);
+  }
+
+  /** {@link CiliumIT} shows that the real Cilium beside kube-proxy gives the same result. */
+  @Test
+  @Order(1)
+  @Tag("gate")
+  void ciliumBesideKubeProxy_aCordonMovesTheAddresses_withoutASetting() {
     installAsTheReadmeSays();
     removeUdpPorts();
+
     withInterface(
         "cilium_host",
         () -> {
           await()
-              .untilAsserted(
-                  () -> assertThat(command("doctor")).contains("Cilium beside kube-proxy"));
-          assertCordonMovesNothing("a cordon with Cilium beside kube-proxy");
-          assertThat(command("move " + ADDRESS + " --to " + b))
-              .contains("may cut the open connections");
+              .until(
+                  () ->
+                      cluster.nodes().stream()
+                          .allMatch(
+                              node ->
+                                  SpeakerExpectations.ask(node, "/state")
+                                          .split("cilium-and-kube-proxy", -1)
+                                          .length
+                                      > 3));
+          assertSurvive(
+              "a cordon with Cilium beside kube-proxy",
+              () -> {
+                herald.kubectl("cordon " + a);
+                awaitNothingOn(a);
+              });
         });
+  }
+
+  @Test
+  @Order(7)
+  void calicosEbpfDataPlane_doctorNamesItsLimits_andNothingIsCounted() {
+    installAsTheReadmeSays();
+    removeUdpPorts();
+
     withInterface(
         "bpfin.cali",
         () -> {

@@ -7,6 +7,7 @@ import io.herald.cluster.spread.OpenConnections;
 import io.herald.cluster.spread.OpenConnections.Outcome;
 import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Workload;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeSpec;
@@ -160,6 +161,44 @@ abstract class TrafficFixture {
         what,
         "%d connections were reset within %s"
             .formatted(outcomes.size(), Figures.seconds(Duration.ofNanos(Math.max(0, last)))));
+  }
+
+  /** Runs a test while the service proxy of node a is dead, and the speakers know that. */
+  void withoutProxy(String program, Runnable test) {
+    cluster.machine(a).stop(program);
+    try {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(SpeakerExpectations.ask(b, "/metrics"))
+                      .contains("herald_service_proxy_down{failed_node=\"" + a + "\"}"));
+      test.run();
+    } finally {
+      cluster.machine(a).start(program);
+    }
+  }
+
+  /** Replaces the pods on b and c, which node a does not learn while its proxy is dead. */
+  void assertAddressLeavesWhenItsPodsAreReplaced() {
+    assertThat(announcers()).containsExactly(a);
+    try (var requests = request(CLUSTER_ADDRESS)) {
+      long begun = System.nanoTime();
+      herald.kubectl(
+          "delete pods --grace-period=1 --wait=false --field-selector=spec.nodeName!=" + a);
+      await().until(() -> herald.awaitAnnouncer(CLUSTER_ADDRESS) != a);
+      workload.awaitServing(CLUSTER, Set.of());
+      pause(3000);
+      var result = requests.stop();
+      Figures.print(
+          "two of three pods are replaced behind a dead proxy",
+          "%d requests failed, the last after %s"
+              .formatted(
+                  result.lost(),
+                  Figures.seconds(Duration.ofNanos(Math.max(0, result.lastLost() - begun)))));
+    }
+    assertThat(herald.awaitAnnouncer(ADDRESS))
+        .as("policy Local, whose pod on a is unchanged")
+        .isSameAs(a);
   }
 
   Set<Node> announcers() {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.SpeakerLog;
 import io.herald.lab.bench.Workload;
@@ -283,7 +284,7 @@ class ServedRulesIT {
   @Test
   @Order(7)
   @Tag("gate")
-  void ciliumReplacesKubeProxy_pingAndVirtualMacsWork_withoutAProblemOrAProbe() {
+  void ciliumReplacesKubeProxy_pingAndVirtualMacsWork_andOnlyADeadAgentIsAProblem() {
     List<HttpServer> agents = new ArrayList<>();
     lab.kubectl("annotate", "service", "open", "herald.io/spread=true").orThrow("kubectl");
     try {
@@ -335,6 +336,12 @@ class ServedRulesIT {
                     .containsPattern("(?m)^herald_spread_problem 0")
                     .doesNotContainPattern("herald_problems.*(Rules|Probes|Proxy|Cilium|Agent)"));
       }
+
+      agents.get(lab.nodes().indexOf(c)).stop(0);
+      eventually(
+          () ->
+              assertThat(SpeakerExpectations.ask(b, "/metrics"))
+                  .contains("herald_service_proxy_down{failed_node=\"" + c + "\"} 1"));
     } finally {
       b.namespace().run("nft", "delete table netdev cilium");
       lab.kubectl("annotate", "service", "open", "herald.io/spread-");

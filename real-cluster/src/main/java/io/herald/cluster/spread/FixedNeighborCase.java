@@ -5,6 +5,7 @@ import io.herald.lab.node.Node;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.VirtualMacUse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -21,7 +22,9 @@ record FixedNeighborCase(Workload workload, ChangeCases changes) {
           Results.NO_GOAL);
       workload.announceFrom(changes.announcer(), Target.ON_LAN);
       changes.countBroken(
-          "a virtual MAC is added", Target.ON_LAN, () -> useVirtualMacs(workload, true));
+          "a virtual MAC is added",
+          Target.ON_LAN,
+          () -> useVirtualMacs(workload, Target.ON_LAN, true));
       pin(FixedNeighborCase::virtualMac);
       changes.rollOutSpeakers(PREFIX + "the speakers are rolled out");
       workload.awaitHealthy(Target.ON_LAN);
@@ -33,7 +36,9 @@ record FixedNeighborCase(Workload workload, ChangeCases changes) {
       workload.awaitStandbys(Target.ON_LAN);
       powerOff(PREFIX + "the announcing node powers off", changes.other(), "at most 1");
       changes.countBroken(
-          "a virtual MAC is removed", Target.ON_LAN, () -> useVirtualMacs(workload, false));
+          "a virtual MAC is removed",
+          Target.ON_LAN,
+          () -> useVirtualMacs(workload, Target.ON_LAN, false));
     } finally {
       unpin();
     }
@@ -47,10 +52,9 @@ record FixedNeighborCase(Workload workload, ChangeCases changes) {
   }
 
   /** Sets the annotation, and waits until clients receive the expected MAC addresses. */
-  static void useVirtualMacs(Workload workload, boolean wanted) {
-    workload.patch(
-        Target.ON_LAN, "metadata: {annotations: {herald.io/virtual-mac: '" + wanted + "'}}");
-    for (Target target : Target.ON_LAN) {
+  static void useVirtualMacs(Workload workload, List<Target> targets, boolean wanted) {
+    workload.patch(targets, "metadata: {annotations: {herald.io/virtual-mac: '" + wanted + "'}}");
+    for (Target target : targets) {
       Lab.poll(
           "another MAC address for " + target,
           Workload.TIMEOUT,

@@ -72,8 +72,8 @@ record ManyServicesCase(
   void compareServedRules() {
     addServices();
     // The rules stay for ten minutes after this, and the speaker no longer rewrites them.
-    FixedNeighborCase.useVirtualMacs(workload, true);
-    FixedNeighborCase.useVirtualMacs(workload, false);
+    FixedNeighborCase.useVirtualMacs(workload, Target.ON_LAN, true);
+    FixedNeighborCase.useVirtualMacs(workload, Target.ON_LAN, false);
     Function<Target, String> own = target -> changes.announcer().host().addresses().mac();
     var client = new FixedNeighborCase(workload, changes);
     try {

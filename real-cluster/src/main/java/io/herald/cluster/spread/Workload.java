@@ -63,7 +63,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
     return Json.write(TextNode.valueOf(resource("server.pl")));
   }
 
-  void createServices(List<Target> targets) {
+  public void createServices(List<Target> targets) {
     targets.stream()
         .filter(target -> !target.ipv6())
         .forEach(
@@ -241,11 +241,11 @@ public record Workload(RealCluster cluster, ClusterApi api) {
   }
 
   /** Gives the addresses virtual MAC addresses, or takes them away, and waits for the change. */
-  public void useVirtualMacs(boolean wanted) {
-    FixedNeighborCase.useVirtualMacs(this, wanted);
+  public void useVirtualMacs(List<Target> targets, boolean wanted) {
+    FixedNeighborCase.useVirtualMacs(this, targets, wanted);
   }
 
-  void scale(int pods) {
+  public void scale(int pods) {
     kubectl("scale deployment/server --replicas=" + pods);
     kubectl("rollout status deployment/server --timeout=180s");
     Lab.poll(
