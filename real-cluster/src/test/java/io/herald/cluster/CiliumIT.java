@@ -10,6 +10,7 @@ import io.herald.cluster.spread.Target;
 import io.herald.lab.Checkout;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.node.Node;
+import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.LongRunning;
 import io.herald.model.testing.Prerequisites;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -258,6 +260,24 @@ class CiliumIT {
       cilium.awaitHealthy(a);
     }
 
+    /** The ordinary week relies on this. No address is involved. */
+    @Test
+    @Order(5)
+    void ciliumItself_cutsTheConnectionsOfAPodThatLeavesItsService() throws IOException {
+      installAndServe();
+      herald.web("blue", 1, "externalTrafficPolicy: Cluster");
+      herald.awaitPage(herald.awaitAddress("blue"));
+      int port = Integer.parseInt(herald.kubectl("get service blue -o jsonpath={..nodePort}"));
+
+      try (var held =
+          HeldConnections.open(cluster.clientHost(), a.host().addresses().ipv4(), port)) {
+        herald.kubectl("patch service blue -p {\"spec\":{\"selector\":{\"app\":\"server\"}}}");
+        pause(3000);
+
+        assertThat(held.cut()).isEqualTo(HeldConnections.NUMBER);
+      }
+    }
+
     /** An agent reports that it is healthy before it has attached its programs. */
     @Test
     @Order(6)
@@ -303,9 +323,10 @@ class CiliumIT {
     @Order(1)
     void pageTurnsTheModeOn_andTheClusterIsHealthy() {
       cilium.set("loadBalancer.mode=snat", "loadBalancer.algorithm=random");
-      installAndServe();
+      installWithTheNodeRules();
 
       follow("Choose Cilium's mode");
+      installAndServe();
 
       await()
           .atMost(Duration.ofSeconds(90))
@@ -419,13 +440,21 @@ class CiliumIT {
     @Order(2)
     void drainWithWait_countsTheConnections() {
       installAndServe();
-      a.namespace().run("conntrack", "-D", "-p", "tcp", "--dport", "7");
+      removeUdpPorts();
 
-      try (var connections = open()) {
-        assertThat(terminal.run("bin/herald drain --wait=5s " + a).output())
-            .contains("120 ")
-            .doesNotContain("cannot be counted");
-        assertThat(connections.end(RECOVERY)).noneMatch(Outcome::broken);
+      try {
+        CompletableFuture<String> drain;
+        try (var connections = open()) {
+          drain =
+              CompletableFuture.supplyAsync(
+                  () -> command("drain --wait=2m " + a), task -> new Thread(task).start());
+          await().until(() -> !announcers().contains(a));
+          await().during(Duration.ofSeconds(5)).until(() -> !drain.isDone());
+          assertThat(connections.end()).noneMatch(Outcome::broken);
+        }
+        assertThat(drain.join())
+            .contains("announces nothing")
+            .doesNotContain("may still pass", "cannot be counted");
       } finally {
         command("drain --undo " + a);
       }
@@ -460,7 +489,10 @@ class CiliumIT {
           "patch clusterrole herald-speaker --type=json -p [{\"op\":\"remove\",\"path\":\"/rules/4\"}]");
       herald.replaceSpeakers();
 
-      assertThat(assertHealthy()).contains("Cilium").doesNotContain("firewall");
+      assertThat(assertHealthy())
+          .containsOnlyOnce("Note:")
+          .contains("Cilium")
+          .doesNotContain("firewall");
       settle();
       try (var connections = open(Target.Policy.Cluster)) {
         assertThat(move("cluster", b, connections))

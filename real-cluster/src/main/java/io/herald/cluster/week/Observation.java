@@ -11,6 +11,7 @@ import java.util.Set;
  * @param movedOnRequest the addresses that the operator asked Herald to move
  * @param lost the ports that their Services no longer had at that address when the step ended
  * @param vanished the pods that ended without closing their connections
+ * @param cilium whether Cilium forwards the Services in place of kube-proxy
  */
 public record Observation(
     boolean nodeRules,
@@ -19,14 +20,32 @@ public record Observation(
     List<Endpoint> endpoints,
     Set<String> movedOnRequest,
     Set<ServicePort> lost,
-    Set<String> vanished) {
+    Set<String> vanished,
+    boolean cilium) {
+
+  /** Creates the observation of a cluster with kube-proxy. */
+  public Observation(
+      boolean nodeRules,
+      List<Visit> visits,
+      List<Probe> probes,
+      List<Endpoint> endpoints,
+      Set<String> movedOnRequest,
+      Set<ServicePort> lost,
+      Set<String> vanished) {
+    this(nodeRules, visits, probes, endpoints, movedOnRequest, lost, vanished, false);
+  }
 
   /** The time of something that has not happened. */
   static final Instant NEVER = Instant.MAX;
 
   Observation withVanished(Set<String> pods) {
     return new Observation(
-        nodeRules, visits, probes, endpoints, movedOnRequest, lost, Set.copyOf(pods));
+        nodeRules, visits, probes, endpoints, movedOnRequest, lost, Set.copyOf(pods), cilium);
+  }
+
+  Observation withCilium(boolean used) {
+    return new Observation(
+        nodeRules, visits, probes, endpoints, movedOnRequest, lost, vanished, used);
   }
 
   /** An attempt to reach a Service through the node port of one node. */

@@ -35,6 +35,12 @@ public enum Verdict {
    * node rules, and another ready pod that answers with a reset.
    */
   POD_VANISHED,
+  /**
+   * Cilium sent the client to another pod by itself. It does that to a connection whose pod leaves
+   * the Service, and to a session when another connection of the client loses its pod.
+   */
+  REROUTED_BY_CILIUM,
+
   NODE_PORT_FAILED_TOO,
 
   /** The first exception: the operator asked for a move of the kind that cuts connections. */
@@ -125,7 +131,35 @@ public enum Verdict {
     if (verdict == LEFT_WAITING && seen.vanished().contains(visit.pod())) {
       return afterItsPodVanished(visit, endpoints, seen);
     }
-    return verdict.isViolation() ? exception(visit, pod, endpoints, seen).orElse(verdict) : verdict;
+    if (!verdict.isViolation()) {
+      return verdict;
+    }
+    return exception(visit, pod, endpoints, seen)
+        .or(
+            () ->
+                pod.filter(own -> verdict == CUT && isCiliumsDoing(visit, own, seen))
+                    .map(own -> REROUTED_BY_CILIUM))
+        .orElse(verdict);
+  }
+
+  /**
+   * Returns whether Cilium, and not a move, has disturbed the visit. For a session, the evidence is
+   * a connection to the same port that continued meanwhile, because a move would have reset it.
+   */
+  private static boolean isCiliumsDoing(Visit visit, Endpoint own, Observation seen) {
+    return seen.cilium()
+        && switch (visit.kind()) {
+          case CONNECTION -> explains(own.left(), visit);
+          case FLOW -> false;
+          case SESSION ->
+              seen.visits().stream()
+                  .filter(
+                      other -> other.kind() == Kind.CONNECTION && other.port().equals(visit.port()))
+                  .anyMatch(
+                      other ->
+                          other.begun().isBefore(visit.asked().minusSeconds(1))
+                              && other.asked().isAfter(visit.asked().plusSeconds(1)));
+        };
   }
 
   /** A reset counts as prompt if it comes before the client gives up. */

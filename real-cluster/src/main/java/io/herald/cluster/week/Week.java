@@ -90,7 +90,7 @@ public final class Week {
       applications.awaitSettled();
     }
     awaitRings();
-    return seen.withVanished(vanished);
+    return seen.withCilium(!cluster.network().hasKubeProxy()).withVanished(vanished);
   }
 
   private Observer observer(List<Node> probed) {

@@ -175,6 +175,37 @@ class VerdictTest {
     assertThat(Verdict.of(visit, seen)).isEqualTo(expected);
   }
 
+  /** The visit is disturbed at second 50. Another connection is open from second 40 on. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      useHeadersInDisplayName = true,
+      textBlock =
+          """
+          case                         | cilium | kind       | left | the other ends | verdict
+          its pod was relabelled       | true   | CONNECTION | 49   | 60             | REROUTED_BY_CILIUM
+          the same with kube-proxy     | false  | CONNECTION | 49   | 60             | CUT
+          its pod is in the Service    | true   | CONNECTION |      | 60             | CUT
+          a session, without a move    | true   | SESSION    |      | 60             | REROUTED_BY_CILIUM
+          a session, and a reset       | true   | SESSION    |      | 50             | CUT
+          a session, with kube-proxy   | false  | SESSION    |      | 60             | CUT
+          """)
+  void cilium_explainsOnlyWhatItDoesWithoutAMove(
+      String name, boolean cilium, Kind kind, Integer left, int otherEnds, Verdict expected) {
+    var pod = new Endpoint("web", "own", "a", time(0), time(left), time(left), Observation.NEVER);
+    var other =
+        new Visit(
+            PORT, Kind.CONNECTION, "own", time(40), time(otherEnds), time(otherEnds), Ending.RESET);
+    var seen =
+        new Observation(
+            false, List.of(other), List.of(), List.of(pod), Set.of(), Set.of(), Set.of(), cilium);
+
+    assertThat(
+            Verdict.of(
+                new Visit(PORT, kind, "own", time(10), time(50), time(50), Ending.RESET), seen))
+        .isEqualTo(expected);
+  }
+
   @Test
   void violations_areGroupedByPortAndPod() {
     var visits =

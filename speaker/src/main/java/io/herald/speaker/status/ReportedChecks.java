@@ -10,8 +10,10 @@ import io.herald.model.report.DataPlane.Support;
 import io.herald.model.report.ServiceProxies;
 import io.herald.model.report.ServiceProxies.Proxy;
 import io.herald.model.report.SpeakerReport;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -32,8 +34,14 @@ public final class ReportedChecks {
 
   private final SortedMap<String, CheckReport> reports = new TreeMap<>();
 
+  /** The nodes whose probes Cilium seems to drop, which another note reports. */
+  private final Set<String> droppedByCilium = new HashSet<>();
+
   public ReportedChecks(Speakers speakers) {
     for (SpeakerView view : speakers.answering()) {
+      if (view.document().rings().droppedByCilium()) {
+        droppedByCilium.add(view.node());
+      }
       view.document().speakers().stream()
           .filter(report -> report.node().equals(view.node()))
           .forEach(report -> reports.put(view.node(), report.checks()));
@@ -56,7 +64,9 @@ public final class ReportedChecks {
    */
   public Optional<String> note() {
     List<String> unknown =
-        unknown().stream().filter(node -> !dataPlane(node).replacesKubeProxy()).toList();
+        unknown().stream()
+            .filter(node -> !dataPlane(node).replacesKubeProxy() && !droppedByCilium.contains(node))
+            .toList();
     if (unknown.isEmpty()) {
       return Optional.empty();
     }
