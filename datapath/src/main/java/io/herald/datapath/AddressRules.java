@@ -246,8 +246,8 @@ public final class AddressRules implements AutoCloseable {
 
   /**
    * Returns why each enabled feature does not work. Skipping dead pods is listed without kube-proxy
-   * although that is no fault. Speakers up to release 0.7.0 list it too, and would stop a rollback
-   * if the other speakers listed nothing.
+   * although that is no fault. A speaker of 0.7.0 lists it too, and would take it for a fault of
+   * its own version during a rollback if the other speakers did not.
    */
   private Map<String, String> problems(DataPlane dataPlane) {
     Map<String, String> all = new HashMap<>(problems);

@@ -110,13 +110,13 @@ class CiliumIT {
     /**
      * Moves a Service's addresses, and returns the forecast and what happened to its connections.
      */
-    String move(String service, Node to, OpenConnections connections) {
-      var forecast = command("move " + service + " --to " + to);
+    String move(String address, Node to, OpenConnections connections) {
+      var forecast = command("move " + address + " --to " + to);
       pause(1000);
       var outcomes = connections.end(Duration.ofSeconds(10));
       long broken = outcomes.stream().filter(Outcome::broken).count();
       Figures.print(
-          "move " + service, "%d of %d broke; %s".formatted(broken, outcomes.size(), forecast));
+          "move " + address, "%d of %d broke; %s".formatted(broken, outcomes.size(), forecast));
       return (broken == 0 ? "none" : broken == outcomes.size() ? "all" : "some")
           + " broke: "
           + forecast;
@@ -211,7 +211,7 @@ class CiliumIT {
       installAndServe();
 
       try (var connections = open(Target.Policy.Cluster)) {
-        assertThat(move("cluster", b, connections))
+        assertThat(move(CLUSTER_ADDRESS, b, connections))
             .startsWith("all broke")
             .contains("cuts the open connections");
       }
@@ -349,12 +349,12 @@ class CiliumIT {
       settle();
 
       try (var connections = open(Target.Policy.Cluster)) {
-        assertThat(move("cluster", b, connections))
+        assertThat(move(CLUSTER_ADDRESS, b, connections))
             .startsWith("none broke")
             .contains("connections survive");
       }
       try (var connections = open(Target.Policy.Local)) {
-        assertThat(move("local", b, connections))
+        assertThat(move(ADDRESS, b, connections))
             .startsWith("all broke")
             .contains("cuts the open connections");
       }
@@ -362,7 +362,7 @@ class CiliumIT {
         workload.scale(6);
         pause(2000);
         try (var younger = open(Target.Policy.Cluster)) {
-          assertThat(move("cluster", c, older))
+          assertThat(move(CLUSTER_ADDRESS, c, older))
               .startsWith("some broke")
               .contains(
                   "keeps the connections that were opened after the pods last changed, at 20",
@@ -371,7 +371,7 @@ class CiliumIT {
         }
       }
       try (var connections = open(Target.Policy.Local)) {
-        assertThat(move("local", c, connections))
+        assertThat(move(ADDRESS, c, connections))
             .startsWith("all broke")
             .contains("cuts the open connections");
       }
@@ -388,15 +388,14 @@ class CiliumIT {
         herald.kubectl("cordon " + a);
         await().during(Duration.ofSeconds(6)).until(() -> announcers().equals(Set.of(a)));
 
+        herald.kubectl(
+            "annotate pods --field-selector=spec.nodeName="
+                + c
+                + " controller.kubernetes.io/pod-deletion-cost=1");
         workload.scale(1);
-        await()
-            .until(
-                () ->
-                    !announcers().contains(a)
-                        || herald.kubectl("get pods -o jsonpath={..nodeName}").equals(a.name()));
+        await().until(() -> !announcers().contains(a));
 
         var pod = herald.kubectl("get pods -o jsonpath={.items[0].metadata.name}");
-        Figures.print("one pod", herald.kubectl("get pods -o wide") + announcers());
         assertThat(connections.end(Duration.ofSeconds(10)))
             .filteredOn(outcome -> outcome.greeting().pod().equals(pod))
             .isNotEmpty()
@@ -495,7 +494,7 @@ class CiliumIT {
           .doesNotContain("firewall");
       settle();
       try (var connections = open(Target.Policy.Cluster)) {
-        assertThat(move("cluster", b, connections))
+        assertThat(move(CLUSTER_ADDRESS, b, connections))
             .startsWith("all broke")
             .contains("cuts the open connections");
       }

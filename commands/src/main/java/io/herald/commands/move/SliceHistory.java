@@ -14,9 +14,8 @@ final class SliceHistory {
   private SliceHistory() {}
 
   /**
-   * Evaluates all slices of one Service. If it has one slice for each IP family, and each lists a
-   * single endpoint or has never been changed, no connection can have been opened to a different
-   * set of pods and still have its pod.
+   * Evaluates all slices of one Service. Its pods count as the same for all connections if it has
+   * one slice for each IP family, and each lists a single endpoint or has never been edited.
    */
   static PodStability of(List<Tree> slices) {
     boolean onePerFamily =

@@ -119,8 +119,8 @@ public enum DataPlane {
   }
 
   /**
-   * Returns the data plane of a node. If its speaker cannot read Cilium's configuration, the
-   * reports of all speakers show whether Cilium has replaced kube-proxy.
+   * Returns the data plane of a node. Unless Cilium's configuration says that it replaces
+   * kube-proxy, the reports of all speakers decide that.
    */
   public static DataPlane of(String node, Map<String, SpeakerReport> reports) {
     SpeakerReport own = reports.get(node);

@@ -19,13 +19,16 @@ import java.util.stream.Stream;
 
 /**
  * Tracks the nodes whose service proxy is down. Such a node goes on forwarding with the rules that
- * its proxy wrote last, so it serves an address only until that Service's pods change. Not
- * thread-safe; times are those of {@link System#nanoTime}.
+ * its proxy wrote last, so it serves an address only until one of that Service's pods stops being
+ * ready. Not thread-safe; times are those of {@link System#nanoTime}.
  */
 final class ProxyOutages {
 
-  /** The longest time from the failure of a proxy until the allocator learns of it. */
-  static final Duration DETECTION_TIME = Duration.ofSeconds(10);
+  /**
+   * How long the allocator may need to learn that a proxy has failed. A longer time would more
+   * often move an address for a change that the proxy had still seen.
+   */
+  static final Duration DETECTION_TIME = Duration.ofSeconds(8);
 
   /**
    * How long a node may have outdated rules for an address before it no longer counts as serving
@@ -45,7 +48,8 @@ final class ProxyOutages {
    * One outage of a node's proxy. It outlasts a restart of the node's speaker, since that does not
    * update the proxy's rules.
    *
-   * @param synced the last state of the cluster that the proxy has certainly seen
+   * @param synced the state of the cluster from before the proxy failed, or the allocator's first
+   *     one if it has started since
    * @param rules the rules that the node may have, because they existed when the outage was noticed
    * @param outdatedSince the time since which each address has differed from {@code synced}
    */
@@ -77,8 +81,10 @@ final class ProxyOutages {
   }
 
   private void sample(ClusterSnapshot snapshot, long now) {
-    if (samples.isEmpty()
-        || now - samples.get(samples.size() - 1).at() >= SAMPLE_INTERVAL.toNanos()) {
+    int last = samples.size() - 1;
+    if (last >= 0 && now - samples.get(last).at() < SAMPLE_INTERVAL.toNanos()) {
+      samples.set(last, new Sample(samples.get(last).at(), snapshot));
+    } else {
       samples.add(new Sample(now, snapshot));
     }
     while (samples.size() > 1 && now - samples.get(1).at() >= DETECTION_TIME.toNanos()) {

@@ -130,8 +130,8 @@ public final class MoveEffects {
   public record PodStability(boolean sameForAllConnections, Optional<Instant> changedAt) {
 
     /**
-     * Returns what follows from the present endpoints alone. Only with a single pod can no
-     * connection get another one.
+     * Returns what follows from the present endpoints alone. With a single pod, every node chooses
+     * the same one.
      */
     public static PodStability of(Endpoints endpoints) {
       List<ReadyPods> ready = endpoints.readyPods();
@@ -192,7 +192,7 @@ public final class MoveEffects {
         .filter(DataPlane::replacesKubeProxy)
         .map(
             unused ->
-                "Cilium replaces kube-proxy, and does not use DSR with Maglev (docs/cilium.md)")
+                "Cilium replaces kube-proxy, and is not known to use DSR with Maglev (docs/cilium.md)")
         .or(route::obstacle)
         .map(why -> CUTS + why);
   }

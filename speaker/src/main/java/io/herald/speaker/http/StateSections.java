@@ -211,8 +211,8 @@ public final class StateSections {
 
   /**
    * Returns whether Cilium seems to translate the Services on a node although kube-proxy's port
-   * answers. Cilium then drops all of Herald's probes. The result may only choose between messages,
-   * because a firewall can have the same effect.
+   * answers. Cilium then drops all of Herald's probes. Use the result only to word messages,
+   * because a firewall looks the same.
    */
   private static boolean ciliumDropsProbes(
       String node, Map<String, SpeakerReport> reports, RingStatus rings) {
