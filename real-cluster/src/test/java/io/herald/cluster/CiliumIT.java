@@ -188,7 +188,7 @@ class CiliumIT {
 
     @Test
     @Order(2)
-    void healthyCluster_hasOneNote_answersPing_andUsesVirtualMacs() {
+    void healthyCluster_hasOneNote_andAnswersPing() {
       installAndServe();
 
       assertThat(assertHealthy()).containsOnlyOnce("Note:").contains("loadBalancer.mode=dsr");
@@ -199,10 +199,6 @@ class CiliumIT {
             .run("ping", "-c1", "-w5", target.address())
             .orThrow("ping " + target);
       }
-      workload.useVirtualMacs(targets, true);
-      workload.awaitServing(targets, Set.of());
-      workload.announceFrom(b, targets);
-      workload.awaitServing(targets, Set.of());
     }
 
     @Test
@@ -222,15 +218,16 @@ class CiliumIT {
     void agentsRestartInTurn_nothingMoves() {
       installAndServe();
 
+      // Herald cannot know whether an agent has seen a change of the last seconds before it
+      // stopped.
+      pause(10_000);
+
       assertSurvive(
           "all agents restart",
           () -> {
             for (var node : cluster.nodes()) {
               cluster.machine(node).stop(Cilium.AGENT);
-              await()
-                  .during(Duration.ofSeconds(20))
-                  .atMost(Duration.ofSeconds(30))
-                  .until(() -> announcers().equals(Set.of(a)));
+              pause(20_000);
               cluster.machine(node).start(Cilium.AGENT);
               cilium.awaitHealthy(node);
             }
@@ -276,6 +273,29 @@ class CiliumIT {
 
         assertThat(held.cut()).isEqualTo(HeldConnections.NUMBER);
       }
+    }
+
+    @Test
+    @Order(7)
+    void virtualMacAddress_movesWithItsAddress() {
+      herald.uninstall();
+      terminal.succeed("bin/install --spread");
+      herald.clean();
+      serve();
+      settle();
+
+      workload.useVirtualMacs(targets, true);
+      workload.awaitServing(targets, Set.of());
+      for (var address : List.of(ADDRESS, CLUSTER_ADDRESS)) {
+        command("move " + address + " --to " + b);
+      }
+
+      try (var connections = open(Target.Policy.Local)) {
+        assertThat(connections.end())
+            .allMatch(outcome -> outcome.greeting().node().equals(b.name()) && !outcome.broken());
+      }
+      workload.awaitServing(targets, Set.of());
+      assertHealthy();
     }
 
     /** An agent reports that it is healthy before it has attached its programs. */

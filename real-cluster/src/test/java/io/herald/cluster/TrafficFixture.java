@@ -165,6 +165,8 @@ abstract class TrafficFixture {
 
   /** Runs a test while the service proxy of node a is dead, and the speakers know that. */
   void withoutProxy(String program, Runnable test) {
+    // Herald cannot know whether a proxy has seen a change of the last seconds before it stopped.
+    pause(6000);
     cluster.machine(a).stop(program);
     try {
       await()
