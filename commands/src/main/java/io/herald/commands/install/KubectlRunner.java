@@ -97,6 +97,8 @@ final class KubectlRunner {
   }
 
   private static Process start(ProcessBuilder kubectl) throws InstallException {
+    // The user's preferences could change what a command does, for example to a server-side apply.
+    kubectl.environment().put("KUBERC", "off");
     try {
       return kubectl.start();
     } catch (IOException e) {
