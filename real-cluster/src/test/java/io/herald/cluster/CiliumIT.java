@@ -8,7 +8,6 @@ import io.herald.cluster.spread.OpenConnections.Outcome;
 import io.herald.cluster.spread.SecondNetwork;
 import io.herald.cluster.spread.Target;
 import io.herald.lab.Checkout;
-import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
@@ -95,13 +94,7 @@ class CiliumIT {
           .atMost(Duration.ofSeconds(90))
           .until(() -> terminal.run("bin/herald doctor --strict").succeeded());
       pause(20_000);
-      assertThat(cluster.nodes())
-          .map(node -> SpeakerExpectations.ask(node, "/metrics"))
-          .allSatisfy(
-              metrics ->
-                  assertThat(metrics)
-                      .contains("herald_hello_send_errors_total")
-                      .doesNotContain("\nherald_problems{", "\nherald_service_proxy_down{"));
+      FiringAlerts.check(cluster.nodes(), terminal.programs()).orThrow("evaluating the alerts");
       var doctor = command("doctor --strict");
       Figures.print("doctor", doctor);
       return doctor;
@@ -246,6 +239,8 @@ class CiliumIT {
           () -> {
             assertThat(terminal.run("bin/herald doctor").output())
                 .contains("its Cilium agent is not healthy");
+            assertThat(FiringAlerts.check(cluster.nodes(), terminal.programs()).output())
+                .contains("alertname=\"HeraldKubeProxyDown\"", "failed_node=\"" + a + "\"");
             var names = IntStream.range(0, 6).mapToObj(i -> "new-" + i).toList();
             names.forEach(name -> herald.service(name, "server"));
             names.forEach(name -> herald.awaitPage(herald.awaitAddress(name)));
@@ -266,8 +261,10 @@ class CiliumIT {
       herald.awaitPage(herald.awaitAddress("blue"));
       int port = Integer.parseInt(herald.kubectl("get service blue -o jsonpath={..nodePort}"));
 
-      try (var held =
-          HeldConnections.open(cluster.clientHost(), a.host().addresses().ipv4(), port)) {
+      var node = b.host().addresses().ipv4();
+      herald.awaitPage(node, port);
+
+      try (var held = HeldConnections.open(cluster.clientHost(), node, port)) {
         herald.kubectl("patch service blue -p {\"spec\":{\"selector\":{\"app\":\"server\"}}}");
         pause(3000);
 
