@@ -40,7 +40,11 @@ public final class HeapTrimmer {
   }
 
   void check() {
-    if (usedBytes.getAsLong() > 2 * liveBytes + YOUNG_BYTES) {
+    long used = usedBytes.getAsLong();
+    // The live objects cannot exceed the usage. Without this correction, a threshold that has once
+    // risen above the heap's size would never be reached again.
+    liveBytes = Math.min(liveBytes, used);
+    if (used > 2 * liveBytes + YOUNG_BYTES) {
       collect.run();
       liveBytes = usedBytes.getAsLong();
     }

@@ -1,5 +1,6 @@
 package io.herald.speaker;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,5 +20,22 @@ class HeapTrimmerTest {
     trimmer.check();
 
     assertThat(used.get() >> 20).isEqualTo(afterwardsMb);
+  }
+
+  @Test
+  void check_afterTheLiveObjectsHaveShrunk_collectsAtTheLowerThreshold() {
+    var live = new AtomicLong(124L << 20);
+    var used = new AtomicLong(live.get());
+    var trimmer = new HeapTrimmer(used::get, () -> used.set(live.get()));
+    trimmer.check();
+    // The heap was full, so GraalVM has collected by itself.
+    live.set(10 << 20);
+    used.set(live.get());
+    trimmer.check();
+
+    used.set(40 << 20);
+    trimmer.check();
+
+    assertThat(used.get() >> 20).isEqualTo(10);
   }
 }
