@@ -21,7 +21,7 @@ jobs:
     env:
       REGISTRY: ${{ vars.REGISTRY }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - name: Log in
         env:
           USERNAME: ${{ secrets.REGISTRY_USERNAME }}

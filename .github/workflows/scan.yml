@@ -14,21 +14,23 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - name: Build the image and its bill of materials
         run: |
           docker run --rm --privileged --volume "$PWD:/herald" debian:12 /herald/bin/image
           sudo chown -R "$(id -u)" .
       - name: Scan the dependencies
-        uses: anchore/scan-action@v6
+        uses: anchore/scan-action@v7
         with:
           sbom: commands/target/bom.json
           severity-cutoff: high
           output-format: table
       - name: Scan the image
         if: ${{ !cancelled() }}
-        uses: anchore/scan-action@v6
+        uses: anchore/scan-action@v7
         with:
           image: docker-archive:cluster-bootstrap/target/herald-image.tar
           severity-cutoff: high
+          # A finding that Debian will not fix would fail the scan every night, and hide new ones.
+          only-fixed: true
           output-format: table

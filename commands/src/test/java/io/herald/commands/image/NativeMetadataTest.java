@@ -51,6 +51,13 @@ class NativeMetadataTest {
   }
 
   @Test
+  void executable_needsNoRecentProcessor() throws IOException {
+    assertThat(Files.readAllLines(LIBRARIES.resolveSibling("options")))
+        .filteredOn(option -> option.startsWith("-march"))
+        .containsExactly("-march=compatibility");
+  }
+
+  @Test
   void libraries_haveTheVersionsForWhichTheirEntriesWereChecked() throws IOException {
     var checked =
         Files.readAllLines(LIBRARIES).stream()

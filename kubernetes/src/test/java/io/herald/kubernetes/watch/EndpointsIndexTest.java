@@ -121,6 +121,7 @@ class EndpointsIndexTest {
           a | {"ready": false}                                       | a | PRESENT
           b | {"ready": false}                                       |   | PRESENT
           b | {"ready": false, "serving": true, "terminating": true} | a | PRESENT
+          b | {"ready": true, "serving": true, "terminating": true}  | a | READY
           """)
   void view_knowsTheNodeWithAllPods_andEachPodsState(
       String node, String conditions, String podNode, PodState state) {
