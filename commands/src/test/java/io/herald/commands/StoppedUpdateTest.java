@@ -112,6 +112,29 @@ class StoppedUpdateTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'', false",
+    "herald.io/bin-install: base, true",
+    "meta.helm.sh/release-name: lb, false"
+  })
+  void doctor_afterARestartWhileANodeIsDown_namesTheNode_andAdvisesNoRestart(
+      String annotation, boolean force) throws IOException {
+    manage("deprecated.daemonset.template.generation: '2', " + annotation, "");
+    pod("n2", "bad", 400, false, RUNNING);
+    cluster.put("nodes/n2", "metadata: {name: n2}");
+    cluster.put(
+        "controllerrevisions/speaker-bad",
+        "{revision: 2, metadata: {labels: {controller-revision-hash: bad}}}");
+
+    herald("doctor");
+
+    assertThat(out.replaceAll("\\s+", " "))
+        .contains("the update waits for node n2", "delete pod n1")
+        .doesNotContain("rollout restart", "UpdateStopped");
+    assertThat(out.contains("--force")).isEqualTo(force);
+  }
+
   @Test
   void undo_restoresTheTemplateAndTheSettingsOfTheOldestReadySpeaker() throws IOException {
     pod("n2", "bad", 30, false, RUNNING);

@@ -6,6 +6,7 @@ import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
+import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.ApiRecordsOutput;
 import io.herald.commands.report.FixAdvice;
@@ -70,8 +71,13 @@ public final class DoctorCommand extends ClusterSubcommand {
     List<Tree> workloads = workloads(client, progress);
     Optional<Problem> refusal = client.refusedPods(speakers, progress::note);
     List<Problem> findings = new ArrayList<>(refusal.stream().toList());
-    findings.addAll(StoppedUpdateCheck.findings(client.podList(), speakers));
-    findings.addAll(settings(client, progress, workloads, speakers));
+    Set<String> down = DownNodes.among(nodeObjects);
+    FixAdvice advice = FixAdvice.read(client);
+    // A new pod on a node that is down says nothing about the update.
+    StoppedUpdateCheck.findings(client.podList(), speakers).stream()
+        .filter(problem -> !down.contains(problem.subject()))
+        .forEach(findings::add);
+    findings.addAll(settingsAndUpdate(client, progress, workloads, speakers, down, advice));
     findings.addAll(MisplacedAnnotationsCheck.findings(workloads));
     findings.addAll(
         DoctorChecks.findings(
@@ -123,7 +129,6 @@ public final class DoctorCommand extends ClusterSubcommand {
     ApiServerAddressCheck.finding(kubeProxyConfig(client), speakers.plan())
         .ifPresent(findings::add);
     findings.sort(Comparator.comparing(Problem::severity));
-    FixAdvice advice = FixAdvice.read(client);
     findings.replaceAll(advice::adapt);
     notes.replaceAll(advice::adapt);
     ApiRecordsOutput apiRecords = ApiRecordsOutput.read(client, progress, statuses);
@@ -217,9 +222,17 @@ public final class DoctorCommand extends ClusterSubcommand {
     return workloads;
   }
 
-  /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */
-  private static List<Problem> settings(
-      HeraldClient client, ProgressLine progress, List<Tree> workloads, Speakers speakers)
+  /**
+   * Checks the settings that the speakers' DaemonSet takes from a ConfigMap, and whether they or an
+   * update wait for a node that is down.
+   */
+  private static List<Problem> settingsAndUpdate(
+      HeraldClient client,
+      ProgressLine progress,
+      List<Tree> workloads,
+      Speakers speakers,
+      Set<String> down,
+      FixAdvice advice)
       throws IOException {
     String namespacePath = "/namespaces/" + client.namespace();
     Optional<Tree> daemonSet = daemonSet(client, workloads);
@@ -232,17 +245,25 @@ public final class DoctorCommand extends ClusterSubcommand {
     // Select the ConfigMap by name, so that an RBAC rule for just this ConfigMap allows the list.
     Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
     List<Problem> problems = new ArrayList<>();
+    Optional<Problem> pending = Optional.empty();
     for (Tree configMap :
         list(client, progress, "/api/v1" + namespacePath + "/configmaps", byName)) {
       if (configMap.at("metadata").text("name").equals(name)) {
         problems.addAll(SettingsCheck.findings(daemonSet.get(), configMap, roles));
         if (new SpeakerUpdate(speakers).nodes().isEmpty()) {
-          runningSettings(client, speakers)
-              .flatMap(running -> SettingsCheck.notApplied(daemonSet.get(), configMap, running))
-              .ifPresent(problems::add);
+          pending =
+              runningSettings(client, speakers)
+                  .flatMap(
+                      running -> SettingsCheck.notApplied(daemonSet.get(), configMap, running));
         }
       }
     }
+    if (!down.isEmpty()) {
+      pending =
+          WaitingUpdateCheck.finding(
+              DownNodes.update(client, daemonSet.get(), down), pending, advice.forcedUpdate());
+    }
+    pending.ifPresent(problems::add);
     return problems;
   }
 

@@ -216,7 +216,7 @@ public final class SettingsCheck {
    *
    * @param running the variables that the speaker reports
    */
-  static Optional<Problem> notApplied(Tree daemonSet, Tree configMap, JsonObject running) {
+  public static Optional<Problem> notApplied(Tree daemonSet, Tree configMap, JsonObject running) {
     List<String> fromPod = variablesInPod(daemonSet.at("spec", "template", "spec"));
     Set<String> variables = changes(running, fromPod, configMap.at("data")).keySet();
     return variables.isEmpty()

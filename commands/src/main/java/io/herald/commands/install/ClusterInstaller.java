@@ -11,6 +11,7 @@ import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -112,7 +113,7 @@ final class ClusterInstaller {
       }
       apply(saved, admitted);
       print.accept("waiting for the speakers");
-      rollout = new RolloutWatch(client, print, working.isPresent()).await();
+      rollout = new RolloutWatch(client, print, working.isPresent(), options.force).await();
     } catch (IOException e) {
       if (interrupted || e instanceof InterruptedIOException) {
         throw new InstallException("interrupted: " + state);
@@ -273,6 +274,10 @@ final class ClusterInstaller {
             + " to finish"
             + (upgrade ? ". If the update stops, " + UNDO : "");
     Tree daemonSet = writer.merged(plan, upgrade);
+    if (upgrade && options.force && SettingsRestart.isNeeded(client, facts)) {
+      print.accept("restarting the speakers, because their settings have changed");
+      daemonSet = SettingsRestart.addTo(daemonSet, Instant.now());
+    }
     daemonSetApplied = true;
     writer.store(daemonSet, upgrade);
     for (List<Tree> group : plan.policies()) {
@@ -371,7 +376,7 @@ final class ClusterInstaller {
           .patch(
               ObjectNames.path(plan.manifest()),
               Map.of("spec", Map.of("updateStrategy", updateStrategy(before))));
-      new RolloutWatch(client, print, false).await();
+      new RolloutWatch(client, print, false, true).await();
     } catch (IOException e) {
       return "the upgrade has failed, and so has undoing it (" + e.getMessage() + "); " + UNDO;
     }

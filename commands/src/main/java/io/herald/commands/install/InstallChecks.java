@@ -1,10 +1,10 @@
 package io.herald.commands.install;
 
+import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.InstallRecord;
 import io.herald.commands.doctor.DoctorChecks;
 import io.herald.commands.doctor.OtherLoadBalancersCheck;
 import io.herald.commands.doctor.UntoleratedTaints;
-import io.herald.commands.undo.DownNodes;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.problem.Problem;
 import java.util.ArrayList;
@@ -205,7 +205,8 @@ final class InstallChecks {
         .forEach(
             node ->
                 findings.problem(
-                    "node %1$s is down, and no speaker is updated until it is ready; repair it, or remove it with kubectl delete node %1$s"
+                    ("node %1$s is down, and no speaker is updated until it is ready; repair it, or remove it with kubectl delete node %1$s."
+                            + " With --force, the speakers of the running nodes are updated one at a time")
                         .formatted(node)));
   }
 

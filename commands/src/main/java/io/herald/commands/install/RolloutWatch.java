@@ -1,11 +1,14 @@
 package io.herald.commands.install;
 
+import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.UpdateWithDownNodes;
 import io.herald.commands.doctor.StoppedUpdateCheck;
 import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.pods.PodList;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -13,10 +16,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Waits for one rollout of the speakers, prints its progress, and notices when it has stopped. */
+/**
+ * Waits for one rollout of the speakers, prints its progress, and notices when it has stopped. It
+ * can also continue a rollout that waits for a node that is down.
+ */
 final class RolloutWatch {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -33,6 +40,8 @@ final class RolloutWatch {
   private final HeraldClient client;
   private final Consumer<String> print;
   private final boolean upgrade;
+  private final boolean skipDownNodes;
+  private Optional<PodList.Pod> candidate = Optional.empty();
   private String progress = "";
   private boolean imageReported;
   private Instant progressed = Instant.now();
@@ -42,15 +51,18 @@ final class RolloutWatch {
 
   /**
    * @param upgrade whether working speakers are being replaced, so that giving up early helps
+   * @param skipDownNodes whether to replace the running nodes' pods while another node is down
    */
-  RolloutWatch(HeraldClient client, Consumer<String> print, boolean upgrade) {
+  RolloutWatch(
+      HeraldClient client, Consumer<String> print, boolean upgrade, boolean skipDownNodes) {
     this.client = client;
     this.print = print;
     this.upgrade = upgrade;
+    this.skipDownNodes = skipDownNodes;
   }
 
   /**
-   * Returns the final state once all speakers are ready.
+   * Returns the final state once all speakers are ready, except those of skipped nodes.
    *
    * @throws InstallException if the rollout has stopped
    */
@@ -58,10 +70,20 @@ final class RolloutWatch {
     String hint = "";
     while (!hasPassed(progressed, NO_PROGRESS)) {
       try {
-        RolloutState state = read();
-        if (state.isComplete()) {
+        UpdateWithDownNodes update = read();
+        RolloutState state =
+            new RolloutState(
+                update.daemonSet(),
+                update.pods().stream()
+                    .filter(pod -> !update.down().contains(pod.at("spec").text("nodeName")))
+                    .toList());
+        if (state.isComplete() || update.isCompleteOnRunningNodes()) {
+          for (String node : update.absentNodes()) {
+            print.accept("node " + node + " is down, and gets this speaker when it returns");
+          }
           return state;
         }
+        replace(update.next());
         examine(state);
         hint = "see kubectl -n " + client.namespace() + " get events, and kubectl herald doctor";
       } catch (AccessException e) {
@@ -82,13 +104,28 @@ final class RolloutWatch {
     }
   }
 
-  private RolloutState read() throws AccessException {
-    String namespace = "/namespaces/" + client.namespace();
-    return new RolloutState(
-        client.cluster().get("/apis/apps/v1" + namespace + "/daemonsets/speaker"),
+  private UpdateWithDownNodes read() throws AccessException {
+    Set<String> down = skipDownNodes ? DownNodes.read(client.cluster()) : Set.of();
+    Tree daemonSet =
         client
             .cluster()
-            .list("/api/v1" + namespace + "/pods", Map.of("labelSelector", SpeakerPod.LABELS)));
+            .get("/apis/apps/v1/namespaces/" + client.namespace() + "/daemonsets/speaker");
+    return DownNodes.update(client, daemonSet, down);
+  }
+
+  /**
+   * Deletes a pod once two polls in a row have chosen it. A single poll can fall between two
+   * deletions by Kubernetes.
+   */
+  private void replace(Optional<PodList.Pod> next) throws AccessException {
+    boolean confirmed = next.isPresent() && next.equals(candidate);
+    candidate = confirmed ? Optional.empty() : next;
+    if (confirmed) {
+      client
+          .cluster()
+          .delete("/api/v1/namespaces/" + client.namespace() + "/pods/" + next.get().name());
+      print.accept("  replacing the speaker on " + next.get().node());
+    }
   }
 
   private void examine(RolloutState state) throws IOException {

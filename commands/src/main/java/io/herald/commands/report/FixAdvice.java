@@ -132,6 +132,11 @@ public record FixAdvice(
     return release ? "run kubectl apply -f " + file + " with that file of the release" : "$0";
   }
 
+  /** Returns the command that updates the running nodes, if the installer manages Herald. */
+  public Optional<String> forcedUpdate() {
+    return tool.filter(by -> by.kind() == Kind.INSTALLER).map(by -> installer() + " --force");
+  }
+
   private String installer() {
     return release ? "kubectl herald install" : "bin/install";
   }

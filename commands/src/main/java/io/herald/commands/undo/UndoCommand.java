@@ -3,6 +3,7 @@ package io.herald.commands.undo;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
+import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
 import io.herald.kubernetes.access.Tree;
@@ -72,7 +73,10 @@ public final class UndoCommand extends ClusterSubcommand {
     if (!working.get().restore(dryRun, this::printLine)) {
       printLine("There is nothing to undo: the pod template is that of a ready speaker.");
     } else if (!dryRun) {
-      printLine("The speakers are ready when this ends: " + rollout.formatted("status"));
+      printLine(
+          DownNodes.read(client.cluster()).isEmpty()
+              ? "The speakers are ready when this ends: " + rollout.formatted("status")
+              : "A node is down, so run kubectl herald doctor to see whether the rollback waits for it.");
       printLine(
           tool.usesGit()
               ? "Also revert the commit in Git now, because %s and will apply the change again."

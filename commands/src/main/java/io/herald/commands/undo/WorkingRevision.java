@@ -1,6 +1,7 @@
 package io.herald.commands.undo;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.InstallRecord;
 import io.herald.commands.doctor.SettingsCheck;

@@ -60,6 +60,7 @@ public enum ProblemCode {
   UNKNOWN_ANNOTATION("UnknownAnnotation"),
   UNKNOWN_NODE("UnknownNode"),
   UPDATE_STOPPED("UpdateStopped"),
+  UPDATE_WAITING("UpdateWaiting"),
   WRITES_REFUSED("WritesRefused"),
   WRITES_SLOW("WritesSlow"),
   WRONG_TARGET_PORT("WrongTargetPort");

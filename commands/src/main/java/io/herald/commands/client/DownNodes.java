@@ -1,9 +1,11 @@
-package io.herald.commands.undo;
+package io.herald.commands.client;
 
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
+import io.herald.speaker.status.SpeakerPod;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -22,7 +24,7 @@ public final class DownNodes {
   }
 
   /** Asks the API server. The result is empty if the user may not list the Nodes. */
-  static Set<String> read(ClusterAccess cluster) throws AccessException {
+  public static Set<String> read(ClusterAccess cluster) throws AccessException {
     try {
       return among(cluster.list("/api/v1/nodes"));
     } catch (AccessException e) {
@@ -31,6 +33,29 @@ public final class DownNodes {
       }
       throw e;
     }
+  }
+
+  /** Reads the state of the speakers' update, given the nodes that are {@code down}. */
+  public static UpdateWithDownNodes update(HeraldClient client, Tree daemonSet, Set<String> down)
+      throws AccessException {
+    String namespace = "/namespaces/" + client.namespace();
+    Map<String, String> speakers = Map.of("labelSelector", SpeakerPod.LABELS);
+    List<Tree> revisions = List.of();
+    try {
+      if (!down.isEmpty()) {
+        revisions =
+            client.cluster().list("/apis/apps/v1" + namespace + "/controllerrevisions", speakers);
+      }
+    } catch (AccessException e) {
+      if (!e.isDenied()) {
+        throw e;
+      }
+    }
+    return new UpdateWithDownNodes(
+        daemonSet,
+        client.cluster().list("/api/v1" + namespace + "/pods", speakers),
+        down,
+        revisions);
   }
 
   private static boolean isReady(Tree condition) {

@@ -1,0 +1,138 @@
+package io.herald.commands.client;
+
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.pods.PodList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A rolling update of the speakers while nodes are down. Kubernetes counts the pods of those nodes
+ * as unavailable, so it replaces no working speaker. This record decides which pod can be deleted
+ * to continue the update. It does no I/O.
+ *
+ * @param pods the speakers' pods, of any revision
+ * @param down the nodes that are not ready
+ * @param revisions the DaemonSet's ControllerRevisions, or none if the user may not list them
+ */
+public record UpdateWithDownNodes(
+    Tree daemonSet, List<Tree> pods, Set<String> down, List<Tree> revisions) {
+
+  private static final String HASH = "controller-revision-hash";
+
+  /** Returns the nodes that are down and have a speaker's pod. */
+  public List<String> absentNodes() {
+    return pods.stream()
+        .filter(this::isAbsent)
+        .map(UpdateWithDownNodes::node)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Returns whether a node is down, and all others have a ready speaker of the current template.
+   */
+  public boolean isCompleteOnRunningNodes() {
+    return !absentNodes().isEmpty() && isSettled() && outdated().isEmpty();
+  }
+
+  /** Returns the running nodes' pods that have the current template. */
+  public List<Tree> updated() {
+    return running().filter(this::isCurrent).toList();
+  }
+
+  /**
+   * Returns the running nodes' pods that have another template. The oldest comes last, because a
+   * rollback returns to its template and its settings.
+   */
+  public List<PodList.Pod> outdated() {
+    return running()
+        .filter(pod -> !isCurrent(pod))
+        .map(UpdateWithDownNodes::parse)
+        .sorted(Comparator.comparing(PodList.Pod::created).reversed())
+        .toList();
+  }
+
+  /**
+   * Returns the pod to delete now. There is none while any running node lacks a ready speaker, or
+   * while Kubernetes could delete a pod itself, so two speakers are never stopped at once.
+   */
+  public Optional<PodList.Pod> next() {
+    // Kubernetes deletes an outdated pod that is not ready at once. Older versions also delete a
+    // working pod in that step, so such a pod counts only afterwards.
+    long blocking =
+        pods.stream()
+            .filter(this::isAbsent)
+            .filter(pod -> parse(pod).terminating() || (isCurrent(pod) && !parse(pod).ready()))
+            .count();
+    return blocking >= maxUnavailable() && isSettled()
+        ? outdated().stream().findFirst()
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether every running node that needs a speaker has a ready one. A status that counts
+   * more ready pods than exist is stale, and may hide a pod that has not been replaced.
+   */
+  private boolean isSettled() {
+    return status("observedGeneration") >= daemonSet.at("metadata").number("generation")
+        && status("currentNumberScheduled") >= status("desiredNumberScheduled")
+        && status("numberReady") <= pods.stream().filter(pod -> parse(pod).ready()).count()
+        && running().findAny().isPresent()
+        && running()
+            .map(UpdateWithDownNodes::parse)
+            .allMatch(pod -> pod.ready() && !pod.terminating());
+  }
+
+  /**
+   * Returns whether a pod has the current template. After a rollback, a pod of an earlier
+   * generation can have it too.
+   */
+  private boolean isCurrent(Tree pod) {
+    String generation =
+        daemonSet.at("metadata", "annotations").text("deprecated.daemonset.template.generation");
+    Stream<Tree> current =
+        Stream.concat(
+            revisions.stream().max(Comparator.comparing(each -> each.number("revision"))).stream(),
+            pods.stream()
+                .filter(each -> label(each, "pod-template-generation").equals(generation)));
+    return current.anyMatch(each -> label(each, HASH).equals(label(pod, HASH)));
+  }
+
+  private long maxUnavailable() {
+    String limit = daemonSet.at("spec", "updateStrategy", "rollingUpdate").text("maxUnavailable");
+    if (!limit.matches("\\d+%?")) {
+      return 1;
+    }
+    long number = Long.parseLong(limit.replace("%", ""));
+    return Math.max(
+        1, limit.endsWith("%") ? (number * status("desiredNumberScheduled") + 99) / 100 : number);
+  }
+
+  private Stream<Tree> running() {
+    return pods.stream().filter(pod -> !isAbsent(pod));
+  }
+
+  private boolean isAbsent(Tree pod) {
+    return down.contains(node(pod));
+  }
+
+  private long status(String field) {
+    return daemonSet.at("status").number(field);
+  }
+
+  private static PodList.Pod parse(Tree pod) {
+    return PodList.Pod.of(pod.json());
+  }
+
+  private static String node(Tree pod) {
+    return pod.at("spec").text("nodeName");
+  }
+
+  private static String label(Tree object, String name) {
+    return object.at("metadata", "labels").text(name);
+  }
+}
