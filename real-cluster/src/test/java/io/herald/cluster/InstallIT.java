@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests {@code bin/load} and {@code bin/install} on an API server without nodes. The programs that
@@ -255,7 +257,7 @@ class InstallIT {
               "set ipvs.strictARP: true",
               "the image is for amd64, but node/pi is not",
               "run bin/load with --bgp")
-          .doesNotContain("control-plane-only", "cilium", "not checked");
+          .doesNotContain("control-plane-only", "cilium", "Cilium", "not checked: kube");
     } finally {
       kubectl("delete -f-", OBSTACLES);
     }
@@ -572,8 +574,109 @@ class InstallIT {
         .contains("needs the node rules");
   }
 
+  @ParameterizedTest
+  @Order(8)
+  @ValueSource(strings = {"java", "kubectl"})
+  void turnedOffFeature_staysOff_andNoOtherSettingDefeatsAnOption(String installer) {
+    var set = "-n herald-system set env daemonset/speaker HERALD_";
+    kubectl("-n herald-system delete daemonset speaker --ignore-not-found");
+    assertOverlayAfter(installer, "--spread --bgp", "overlays/bgp-spread");
+    kubectl(set + "SPREAD_ENABLED=off HERALD_BGP_EXCLUSIVE=no");
+    assertOverlayAfter(installer, "", "overlays/bgp");
+    assertOverlayAfter(installer, "--node-rules", "overlays/bgp-node-rules");
+    assertThat(variable("BGP_EXCLUSIVE")).isEqualTo("false");
+
+    kubectl(set + "SPREAD_ENABLED=true HERALD_BGP_FRR_SOCKETS=");
+    assertOverlayAfter(installer, "--spread --no-spread", "overlays/node-rules");
+    assertOverlayAfter(installer, "--spread", "overlays/spread");
+
+    kubectl(
+        "-n herald-system create configmap herald-settings --from-literal=HERALD_SPREAD_ENABLED=yes");
+    try {
+      assertOverlayAfter(installer, "--no-spread", "overlays/node-rules");
+      assertThat(variable("SPREAD_ENABLED")).isEqualTo("false");
+    } finally {
+      kubectl("-n herald-system delete configmap herald-settings");
+    }
+  }
+
+  private static String variable(String name) {
+    return kubectl(IMAGES.replace("[*].image", "[0].env[?(@.name=='HERALD_" + name + "')].value"));
+  }
+
+  @ParameterizedTest
+  @Order(8)
+  @ValueSource(strings = {"java", "kubectl"})
+  void optionWithoutEffect_failsTheInstallation(String installer) {
+    kubectl("-n herald-system delete daemonset speaker --ignore-not-found");
+    assertOverlayAfter(installer, "", "overlays/node-rules");
+    kubectl("-n herald-system set env daemonset/speaker HERALD_BGP_FRR_SOCKETS=/run/frr");
+
+    var result = terminal.run(with(installer) + "--no-bgp");
+
+    kubectl("-n herald-system set env daemonset/speaker HERALD_BGP_FRR_SOCKETS-");
+    assertThat(result.exit()).as(result.output()).isEqualTo(1);
+    assertThat(result.output()).contains("problem: the stored DaemonSet");
+  }
+
+  @Test
+  @Order(8)
+  void withoutACurrentBuild_ipvsWithoutStrictArp_andADownNode_areRefused() {
+    succeed(INSTALL_IMAGE);
+    terminal.succeed("mkdir unbuilt && cp -rL bin manifests unbuilt/");
+    var install = "unbuilt/" + INSTALL_IMAGE;
+    assertThat(terminal.succeed(install + "--check")).startsWith("note: without Java");
+    // An earlier build answers --help with status 0, even for a command that it lacks.
+    terminal.succeed(
+        "echo 'case $* in *--help) echo Usage ;; *) exit 2 ;; esac' >unbuilt/bin/herald");
+    var down =
+        """
+        {apiVersion: v1, kind: Node, metadata: {name: off.lan}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: down, namespace: herald-system, labels: {app.kubernetes.io/name: herald}},
+         spec: {nodeName: off.lan, serviceAccountName: speaker, containers: [{name: speaker, image: none}]}}
+        """;
+    Map.of(OBSTACLES.split("---")[0], "without strictARP", down, "node off.lan is down")
+        .forEach(
+            (objects, problem) -> {
+              kubectl("create -f-", objects);
+              var result = terminal.run(install + "--check");
+              kubectl("delete --force -f-", objects);
+              assertThat(result.exit()).as(result.output()).isEqualTo(1);
+              assertThat(result.output()).contains(problem);
+            });
+  }
+
+  @Test
+  @Order(8)
+  void check_whoseDryRunCannotRun_saysSo() {
+    succeed(INSTALL_IMAGE);
+    var failing =
+        """
+        mkdir -p no-dry-run
+        cat >no-dry-run/kubectl <<END
+        #!/bin/sh
+        case "\\$*" in *--dry-run=server*) echo 'cannot log in' >&2; exit 1 ;; esac
+        exec $(command -v kubectl) "\\$@"
+        END
+        chmod +x no-dry-run/kubectl
+        PATH=$PWD/no-dry-run:$PATH copy/%s --check
+        """;
+
+    assertThat(terminal.succeed(failing.formatted(INSTALL_IMAGE)))
+        .containsPattern("not checked: whether the cluster admits.*cannot log in");
+  }
+
+  private static String with(String installer) {
+    return "HERALD_INSTALLER=" + installer + " copy/" + INSTALL_IMAGE;
+  }
+
   private void assertOverlayAfter(String options, String overlay) {
-    succeed(INSTALL_IMAGE + options);
+    assertOverlayAfter("java", options, overlay);
+  }
+
+  private void assertOverlayAfter(String installer, String options, String overlay) {
+    terminal.succeed(with(installer) + options);
     assertThat(succeed("bin/installed-overlay").strip()).isEqualTo(overlay);
   }
 

@@ -8,6 +8,8 @@ import io.herald.cluster.spread.EchoConnections;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.Checkout;
 import io.herald.lab.invariants.ExpectedFaults;
+import io.herald.model.testing.Prerequisites;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Installs, upgrades and removes Herald with its installer, on a cluster with running speakers. */
 @OnCluster(installed = false, nodes = 2)
@@ -162,6 +166,42 @@ class InstallerIT {
         assertThat(pods().contains("\"herald:0.7.0\"")).isEqualTo(i % 2 == 0);
       }
       assertUnbroken(clients);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"java", "kubectl"})
+  void turnedOffFeatures_areOffInThePods_whateverKubectlsPreferences(String installer) {
+    Prerequisites.require(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    herald.cluster().load(TestCluster.FRR_IMAGE);
+    terminal.succeed(
+        """
+        mkdir -p home/.kube
+        cat >home/.kube/kuberc <<END
+        apiVersion: kubectl.config.k8s.io/v1beta1
+        kind: Preference
+        defaults: [{command: apply, options: [{name: server-side, default: "true"}]}]
+        END
+        """);
+    assertThat(
+            terminal.succeed(
+                "HOME=$PWD/home kubectl apply --dry-run=server -f manifests/base/namespace.yaml"))
+        .contains("serverside-applied");
+    var install = "HOME=$PWD/home HERALD_INSTALLER=" + installer + " bin/install ";
+    terminal.succeed(install + "--bgp --spread");
+
+    terminal.succeed(install + "--no-bgp --no-node-rules");
+    assertThat(pods()).doesNotContain("zebra", "NET_ADMIN", "_ENABLED");
+
+    terminal.succeed(install + "--spread");
+    herald.kubectl("-n herald-system set env daemonset/speaker HERALD_SPREAD_ENABLED=false");
+    herald.kubectl("-n herald-system rollout status daemonset/speaker --timeout=2m");
+    for (var image : List.of(OTHER_NAME, "")) {
+      assertThat(terminal.succeed(install + image)).doesNotContain("overwrites your");
+      assertThat(
+              herald.kubectl(
+                  "-n herald-system get pods -o jsonpath={..env[?(@.name=='HERALD_SPREAD_ENABLED')].value}"))
+          .isEqualTo("false false");
     }
   }
 

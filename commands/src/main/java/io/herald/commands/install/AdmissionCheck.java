@@ -18,8 +18,16 @@ final class AdmissionCheck {
   private static final Pattern UNRELATED =
       Pattern.compile("cannot [a-z]+ resource|looking up service account");
 
+  /** What a dry run that has failed says about the pods. */
+  enum Outcome {
+    ADMITTED,
+    REFUSED,
+    UNKNOWN
+  }
+
   private final KubectlRunner kubectl;
   private final boolean upgrade;
+  private Optional<String> failure = Optional.empty();
 
   AdmissionCheck(KubectlRunner kubectl, boolean upgrade) {
     this.kubectl = kubectl;
@@ -34,6 +42,7 @@ final class AdmissionCheck {
    * @param account an existing ServiceAccount of that namespace
    */
   Optional<String> refusal(Tree daemonSet, String namespace, String account) throws IOException {
+    failure = Optional.empty();
     if (namespace.equals(daemonSet.at("metadata").text("namespace"))) {
       Optional<String> refusal = dryRun("apply", daemonSet);
       if (refusal.isPresent()) {
@@ -56,25 +65,41 @@ final class AdmissionCheck {
         new Tree(Map.of("apiVersion", "v1", "kind", "Pod", "metadata", metadata, "spec", spec)));
   }
 
+  /** Returns what the last call of {@link #refusal} could not check, and why. */
+  Optional<String> unchecked() {
+    return failure.map(error -> "whether the cluster admits the speakers' pods: " + error);
+  }
+
   private Optional<String> dryRun(String verb, Tree object) throws IOException {
     KubectlRunner.Result result =
         kubectl.run(verb, "--dry-run=server", "-f", kubectl.file(List.of(object)));
-    return result.status() == 0 ? Optional.empty() : reason(result.err(), upgrade);
+    if (result.status() == 0) {
+      return Optional.empty();
+    }
+    String text = reason(result.err());
+    Outcome outcome = outcome(text, upgrade);
+    if (outcome == Outcome.UNKNOWN) {
+      failure =
+          Optional.of("kubectl " + verb + " has failed" + (text.isEmpty() ? "" : ": " + text));
+    }
+    return outcome == Outcome.REFUSED ? Optional.of(text) : Optional.empty();
   }
 
-  /** Extracts the reason for a refusal from kubectl's error, or returns empty for other errors. */
-  static Optional<String> reason(String error, boolean upgrade) {
-    String text =
-        error
-            .replaceAll("(?m)^Warning: .*", "")
-            .replaceFirst("(?s).*error when (creating|patching) \"[^\"]*\": ", "")
-            .replaceAll("\\s+", " ")
-            .strip();
+  private static String reason(String error) {
+    return error
+        .replaceAll("(?m)^Warning: .*", "")
+        .replaceFirst("(?s).*error when (creating|patching) \"[^\"]*\": ", "")
+        .replaceAll("\\s+", " ")
+        .strip();
+  }
+
+  /** Decides what the error of a dry run says about admission. */
+  static Outcome outcome(String error, boolean upgrade) {
+    if (!REFUSED.matcher(error).find() || UNRELATED.matcher(error).find()) {
+      return Outcome.UNKNOWN;
+    }
     // An exceeded quota does not stop an upgrade, which deletes each pod before it creates the
     // replacement.
-    boolean harmless = upgrade && text.contains("exceeded quota");
-    return REFUSED.matcher(text).find() && !UNRELATED.matcher(text).find() && !harmless
-        ? Optional.of(text)
-        : Optional.empty();
+    return upgrade && error.contains("exceeded quota") ? Outcome.ADMITTED : Outcome.REFUSED;
   }
 }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param webhooks the names of the ValidatingWebhookConfigurations
  * @param kubeProxyConfig the text of kube-proxy's ConfigMap, or empty if it cannot be read
  * @param hasConfigMap whether the namespace has pools in MetalLB's old format
+ * @param settings the data of the ConfigMap {@code herald-settings}
  * @param finalizedServices the Services that have the finalizer of a cloud provider's load
  *     balancer, as namespace/name
  */
@@ -46,6 +47,7 @@ record ClusterFacts(
     CiliumConfigMap cilium,
     List<Tree> pools,
     boolean hasConfigMap,
+    Tree settings,
     List<String> finalizedServices) {
 
   static final String CLEANUP_FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
@@ -69,6 +71,7 @@ record ClusterFacts(
         CiliumConfigMap.UNKNOWN,
         List.of(),
         false,
+        Tree.EMPTY,
         List.of());
   }
 
@@ -111,6 +114,7 @@ record ClusterFacts(
             .orElse(Tree.EMPTY)
             .objects("items"),
         cluster.find(core + "/configmaps/config").isPresent(),
+        cluster.find(core + "/configmaps/herald-settings").orElse(Tree.EMPTY).at("data"),
         finalizedServices(cluster));
   }
 

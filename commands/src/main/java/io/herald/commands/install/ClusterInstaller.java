@@ -103,10 +103,10 @@ final class ClusterInstaller {
         upgrade ? WorkingRevision.find(client, SPEAKER) : Optional.empty();
     RolloutState rollout;
     try {
-      if (facts.installed().filter(InstallRecord::isOverwritten).isPresent()) {
+      if (facts.installed().filter(live -> InstallRecord.manifest(live).isEmpty()).isPresent()) {
         // The record has the installed features, so that kubectl removes those that are turned off.
-        InstallFeatures present = InstallFeatures.of(new InstallOptions(), facts.installed());
-        writer.repairRecord(facts.installed().get(), plan(present).manifest());
+        InstallFeatures present = InstallFeatures.in(facts.installed().get());
+        writer.record(plan(present).manifest());
       }
       if (working.isPresent()) {
         working.get().updateRecord();
@@ -137,12 +137,7 @@ final class ClusterInstaller {
   /** Runs every check, and returns whether the test of admission was conclusive. */
   private boolean check(InstallFindings findings, SavedObjects saved) throws IOException {
     new InstallChecks(facts, findings).run(options, plan.features(), source, plan.daemonSet());
-    Tree settings =
-        client
-            .cluster()
-            .find("/api/v1/namespaces/" + facts.namespace() + "/configmaps/herald-settings")
-            .orElse(Tree.EMPTY);
-    String loadBalancerClass = settings.at("data").text("HERALD_SERVICES_LOAD_BALANCER_CLASS");
+    String loadBalancerClass = facts.settings().text("HERALD_SERVICES_LOAD_BALANCER_CLASS");
     CiliumPoolsCheck.findings(client.cluster(), facts::cilium, loadBalancerClass, findings::skipped)
         .forEach(
             cilium ->
@@ -202,7 +197,8 @@ final class ClusterInstaller {
     Optional<String> refusal =
         refusal(inPlace ? facts.namespace() : "default", upgrade ? SPEAKER : "default");
     if (refusal.isEmpty()) {
-      return upgrade;
+      admission.unchecked().ifPresent(findings::unchecked);
+      return upgrade && admission.unchecked().isEmpty();
     }
     // Pod Security may admit the pods once the namespace has its label, and OpenShift once the
     // ServiceAccount has its SCC. The namespace "default" can have other quotas and exemptions.
@@ -248,7 +244,8 @@ final class ClusterInstaller {
 
   private boolean isAdmittedWithoutRules(String namespace, String account) throws IOException {
     Tree without = plan(plan.features().withRules(InstallFeatures.Rules.OFF)).daemonSet();
-    return admission.refusal(without, namespace, account).isEmpty();
+    return admission.refusal(without, namespace, account).isEmpty()
+        && admission.unchecked().isEmpty();
   }
 
   private void apply(SavedObjects saved, boolean admitted) throws IOException {
@@ -264,6 +261,7 @@ final class ClusterInstaller {
     writer.apply(plan.prerequisites());
     if (!admitted) {
       requireAdmission();
+      admission.unchecked().ifPresent(what -> print.accept("note: not checked: " + what));
     }
     if (deniedBefore.isPresent()) {
       requirePermissions(deniedBefore.get());
@@ -280,6 +278,7 @@ final class ClusterInstaller {
     }
     daemonSetApplied = true;
     writer.store(daemonSet, upgrade);
+    writer.verify(plan);
     for (List<Tree> group : plan.policies()) {
       writer.apply(group);
     }

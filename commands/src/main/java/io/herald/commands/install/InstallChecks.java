@@ -71,6 +71,11 @@ final class InstallChecks {
     pools(options);
     downNodes();
     nodes(daemonSet);
+    overridden(FeatureVariables.SPREAD, features.spread(), "--no-spread");
+    overridden(
+        FeatureVariables.NODE_RULES,
+        features.rules() != InstallFeatures.Rules.OFF,
+        "--no-node-rules");
     if (features.spread()) {
       findings.warning(
           "once any Service has the annotation herald.io/virtual-mac, every node sends from a second MAC address, which can"
@@ -80,6 +85,14 @@ final class InstallChecks {
         .anyMatch(node -> node.at("spec").text("providerID").startsWith("kind://"))) {
       findings.warning(
           "with kind on Docker Desktop, only containers on kind's network reach a Service's address, and your workstation does not (docs/install.md#kind)");
+    }
+  }
+
+  private void overridden(String variable, boolean on, String option) {
+    if (on && FeatureVariables.FALSE.contains(facts.settings().text(variable))) {
+      findings.warning(
+          "the DaemonSet overrides %s in ConfigMap herald-settings; to turn that feature off, use %s"
+              .formatted(variable, option));
     }
   }
 
@@ -152,7 +165,7 @@ final class InstallChecks {
         && !facts.kubeProxyConfig().matches("(?s).*strictARP: *true.*")) {
       findings.problem(
           "ConfigMap kube-system/kube-proxy has mode ipvs without strictARP, so every node would answer ARP;"
-              + " set ipvs.strictARP: true and restart kube-proxy");
+              + " set ipvs.strictARP: true, or change to mode nftables, and restart kube-proxy");
     }
   }
 

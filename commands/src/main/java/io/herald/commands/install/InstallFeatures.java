@@ -4,8 +4,6 @@ import io.herald.kubernetes.access.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The optional parts of an installation. */
 record InstallFeatures(Frr frr, Rules rules, boolean spread) {
@@ -26,37 +24,58 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread) {
   }
 
   /**
-   * Combines the options with the features of the installed DaemonSet. Those are derived from the
-   * environment variables that each component sets, because earlier versions do not record them.
+   * Combines the options with the features of the installed DaemonSet. Those are derived from its
+   * containers and variables, because the operator may have changed them.
    */
   static InstallFeatures of(InstallOptions options, Optional<Tree> installed) {
-    Set<String> variables =
-        installed.stream()
-            .flatMap(
-                daemonSet ->
-                    daemonSet.at("spec", "template", "spec").objects("containers").stream())
-            .flatMap(container -> container.objects("env").stream())
-            .map(variable -> variable.text("name"))
-            .collect(Collectors.toSet());
-    Frr frr;
-    if (Boolean.FALSE.equals(options.bgp)) {
-      frr = Frr.NOWHERE;
-    } else if (variables.contains("HERALD_BGP_EXCLUSIVE")) {
-      frr = Frr.SIDECAR;
-    } else if (variables.contains("HERALD_BGP_FRR_SOCKETS")) {
-      frr = Frr.ON_NODE;
-    } else {
-      frr = options.bgp == null ? Frr.NOWHERE : Frr.SIDECAR;
-    }
+    Tree daemonSet = installed.orElse(Tree.EMPTY);
+    FeatureVariables variables = FeatureVariables.of(daemonSet);
+    Frr frr = frr(options, daemonSet, variables);
     if (Boolean.FALSE.equals(options.nodeRules)) {
       return new InstallFeatures(frr, Rules.OFF, false);
     }
-    boolean spread = options.spread || variables.contains("HERALD_SPREAD_ENABLED");
-    if (spread || options.nodeRules != null || variables.contains("HERALD_NODE_RULES_ENABLED")) {
+    boolean hadSpread = variables.isOn(FeatureVariables.SPREAD);
+    boolean hadRules = hadSpread || variables.isOn(FeatureVariables.NODE_RULES);
+    boolean spread = options.spread == null ? hadSpread : options.spread;
+    if (spread || hadRules || options.nodeRules != null) {
       return new InstallFeatures(frr, Rules.ON, spread);
     }
     // An upgrade does not turn the node rules on by itself, because they need NET_ADMIN.
     return new InstallFeatures(frr, installed.isPresent() ? Rules.OFF : Rules.IF_ALLOWED, false);
+  }
+
+  /** Returns the features that a DaemonSet has. */
+  static InstallFeatures in(Tree daemonSet) {
+    return of(new InstallOptions(), Optional.of(daemonSet));
+  }
+
+  private static Frr frr(InstallOptions options, Tree daemonSet, FeatureVariables variables) {
+    if (options.bgp == null ? variables.isEmpty(FeatureVariables.FRR_SOCKETS) : !options.bgp) {
+      return Frr.NOWHERE;
+    }
+    if (daemonSet.at("spec", "template", "spec").objects("containers").stream()
+        .anyMatch(container -> container.text("name").equals("zebra"))) {
+      return Frr.SIDECAR;
+    }
+    if (variables.has(FeatureVariables.FRR_SOCKETS)) {
+      return Frr.ON_NODE;
+    }
+    return options.bgp == null ? Frr.NOWHERE : Frr.SIDECAR;
+  }
+
+  /** Names the features that {@code actual} has in another state than these. */
+  List<String> differences(InstallFeatures actual) {
+    List<String> found = new ArrayList<>();
+    if (frr != actual.frr) {
+      found.add(frr == Frr.NOWHERE ? "BGP is still on" : "FRR is not set up as requested");
+    }
+    if (rules != actual.rules) {
+      found.add("the node rules are " + (actual.rules == Rules.OFF ? "off" : "still on"));
+    }
+    if (spread != actual.spread) {
+      found.add("spreading is " + (actual.spread ? "still on" : "off"));
+    }
+    return found;
   }
 
   InstallFeatures withRules(Rules other) {

@@ -47,9 +47,10 @@ final class InstallOptions {
 
   @Option(
       names = "--spread",
+      negatable = true,
       description =
-          "Let Services ask for spreading and virtual MAC addresses. It includes the node rules.")
-  boolean spread;
+          "Let Services ask for spreading and virtual MAC addresses. It includes the node rules, which --no-spread keeps.")
+  @Nullable Boolean spread;
 
   @Option(
       names = "--tolerate",
@@ -112,7 +113,7 @@ final class InstallOptions {
     }
     refuseIf(dhcp && !ranges.isEmpty(), "--dhcp needs no range; give only one of them");
     refuseIf(
-        spread && Boolean.FALSE.equals(nodeRules),
+        Boolean.TRUE.equals(spread) && Boolean.FALSE.equals(nodeRules),
         "--spread needs the node rules; leave out --no-node-rules");
     refuseIf(check && export, "--export runs no checks; give only one of --check and --export");
   }

@@ -31,13 +31,16 @@ record InstallPlan(
             ? wanted.withRules(InstallFeatures.Rules.OFF)
             : wanted;
     Tree manifest = renderer.daemonSet(features);
+    List<String> keptOff =
+        FeatureVariables.keptOff(
+            options, features, facts.installed().orElse(Tree.EMPTY), facts.settings());
     // An existing pool is left alone, because the operator may have changed its advertisements.
     boolean newPool = options.wantsPool() && !RequestedPool.isAmong(options, facts.pools());
     return new InstallPlan(
         features,
         renderer.prerequisites(features, facts.openShift()),
         manifest,
-        OperatorEdits.addTo(manifest, facts.installed(), options),
+        OperatorEdits.addTo(manifest, facts.installed(), options).withFalse(keptOff),
         facts.hasAdmissionPolicies() ? renderer.policies() : List.of(),
         newPool ? RequestedPool.objects(options, features, facts.namespace()) : List.of());
   }

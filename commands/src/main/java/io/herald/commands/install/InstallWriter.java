@@ -35,12 +35,17 @@ final class InstallWriter {
    */
   void repairRecord(Tree live, Tree manifest) throws AccessException {
     if (InstallRecord.isOverwritten(live)) {
-      cluster.patch(
-          ObjectNames.path(manifest),
-          Map.of(
-              "metadata",
-              Map.of("annotations", Map.of(InstallRecord.LAST_APPLIED, manifest.json() + "\n"))));
+      record(manifest);
     }
+  }
+
+  /** Records {@code manifest} as the last applied one of its object. */
+  void record(Tree manifest) throws AccessException {
+    cluster.patch(
+        ObjectNames.path(manifest),
+        Map.of(
+            "metadata",
+            Map.of("annotations", Map.of(InstallRecord.LAST_APPLIED, manifest.json() + "\n"))));
   }
 
   void apply(List<Tree> objects) throws IOException {
@@ -91,6 +96,19 @@ final class InstallWriter {
       cluster.create(ObjectNames.collection(daemonSet), daemonSet.fields());
     }
     print.accept("daemonset.apps/speaker " + (exists ? "configured" : "created"));
+  }
+
+  /** Fails unless the stored DaemonSet has the features of the plan. */
+  void verify(InstallPlan plan) throws IOException {
+    Tree stored = cluster.get(ObjectNames.path(plan.manifest()));
+    List<String> differences =
+        InstallFeatures.in(plan.daemonSet()).differences(InstallFeatures.in(stored));
+    if (!differences.isEmpty()) {
+      throw new InstallException(
+          "the stored DaemonSet differs from the applied one: "
+              + String.join(", ", differences)
+              + "; look for containers and variables that were added by hand or by an admission policy");
+    }
   }
 
   /** Waits until the API server serves the CRDs among these objects. */

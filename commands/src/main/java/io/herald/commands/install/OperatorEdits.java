@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of an operator's edits an upgrade keeps. A field is edited if it differs from the
@@ -28,7 +29,21 @@ final class OperatorEdits {
    *
    * @param kept the names of the edited fields that it keeps
    */
-  record Edited(Tree daemonSet, List<String> kept) {}
+  record Edited(Tree daemonSet, List<String> kept) {
+
+    /** Sets these variables of the speaker's container to "false". */
+    Edited withFalse(List<String> variables) {
+      JsonObject copy = daemonSet.json();
+      JsonObject speaker = container(podSpec(copy), "speaker");
+      for (String name : variables) {
+        Json.objects(speaker, "env").stream()
+            .filter(variable -> Json.text(variable, "name").equals(name))
+            .forEach(variable -> variable.addProperty("value", "false"));
+        append(speaker, "env", Json.object(Json.field("name", name), Json.field("value", "false")));
+      }
+      return new Edited(Tree.of(copy), kept);
+    }
+  }
 
   private OperatorEdits() {}
 
@@ -78,8 +93,13 @@ final class OperatorEdits {
         // Edited tolerations are always kept. A difference comes from --tolerate, which only adds
         // one.
         .filter(path -> !path.startsWith("spec.template.spec.tolerations"))
+        .filter(path -> !(isFalse(present.get(path)) && isFalse(wanted.get(path))))
         .sorted()
         .toList();
+  }
+
+  private static boolean isFalse(@Nullable String value) {
+    return value != null && FeatureVariables.FALSE.contains(value);
   }
 
   /**

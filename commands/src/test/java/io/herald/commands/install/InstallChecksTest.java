@@ -31,6 +31,7 @@ class InstallChecksTest {
   private final List<String> finalized = new ArrayList<>();
   private final List<String> webhooks = new ArrayList<>();
   private final List<Tree> pools = new ArrayList<>();
+  private Tree settings = Tree.EMPTY;
   private String loadedImage = "";
   private CiliumConfigMap cilium = CiliumConfigMap.UNKNOWN;
 
@@ -50,6 +51,7 @@ class InstallChecksTest {
         cilium,
         pools,
         false,
+        settings,
         finalized);
   }
 
@@ -112,6 +114,14 @@ class InstallChecksTest {
     kubeProxy = config.replace(';', '\n');
 
     assertThat(check("").replaceFirst("( without|, which).*", "")).isEqualTo(finding);
+  }
+
+  @Test
+  void settingThatTheDaemonSetOverrides_isNamedWithItsOption() {
+    settings = yaml("{HERALD_SPREAD_ENABLED: 'off'}");
+
+    assertThat(check("")).isEmpty();
+    assertThat(check("--spread")).contains("overrides HERALD_SPREAD_ENABLED", "--no-spread");
   }
 
   @Test
@@ -187,16 +197,17 @@ class InstallChecksTest {
       delimiter = '|',
       textBlock =
           """
-          error when creating "f": pods "p" is forbidden: violates PodSecurity | false | true
-          pods "p" is forbidden: exceeded quota: strict                        | false | true
-          pods "p" is forbidden: exceeded quota: strict                        | true  | false
-          pods is forbidden: User "u" cannot create resource "pods"            | false | false
-          pods "p" is forbidden: error looking up service account              | false | false
-          connection refused                                                   | false | false
+          error when creating "f": pods "p" is forbidden: violates PodSecurity | false | REFUSED
+          pods "p" is forbidden: exceeded quota: strict                        | false | REFUSED
+          pods "p" is forbidden: exceeded quota: strict                        | true  | ADMITTED
+          pods is forbidden: User "u" cannot create resource "pods"            | false | UNKNOWN
+          pods "p" is forbidden: error looking up service account              | false | UNKNOWN
+          connection refused                                                   | false | UNKNOWN
+          getting credentials: exec plugin cannot support interactive mode     | true  | UNKNOWN
           """)
   void dryRunsError_isARefusalOnlyIfItIsAboutThePod(
-      String error, boolean upgrade, boolean refusal) {
-    assertThat(AdmissionCheck.reason(error, upgrade).isPresent()).isEqualTo(refusal);
+      String error, boolean upgrade, AdmissionCheck.Outcome outcome) {
+    assertThat(AdmissionCheck.outcome(error, upgrade)).isEqualTo(outcome);
   }
 
   @ParameterizedTest
