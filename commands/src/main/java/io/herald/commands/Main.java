@@ -1,6 +1,7 @@
 package io.herald.commands;
 
 import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.kubernetes.client.KubectlProxy;
 import io.herald.model.runtime.RuntimeKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ public final class Main {
       // keep the process alive.
       e.printStackTrace();
     }
+    KubectlProxy.stopAll();
     System.exit(status);
   }
 

@@ -17,6 +17,7 @@ import org.junit.platform.suite.api.Suite;
   ManifestsIT.class,
   SecurityIT.class,
   OperatorIT.class,
+  LoginIT.class,
   FailuresIT.class,
   RecoveryIT.class,
   RightsIT.class,

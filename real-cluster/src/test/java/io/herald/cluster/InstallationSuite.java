@@ -18,6 +18,7 @@ import org.junit.platform.suite.api.Suite;
   ManualIT.class,
   RoutedServicesIT.class,
   UpgradePageIT.class,
+  LoginIT.class,
   InstallerIT.class,
   UninstallIT.class,
   NetworkPoolsIT.class,

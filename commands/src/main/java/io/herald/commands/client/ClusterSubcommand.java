@@ -3,6 +3,7 @@ package io.herald.commands.client;
 import io.herald.commands.cli.KubeconfigOptions;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.client.Kubeconfig;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,11 +30,13 @@ public abstract class ClusterSubcommand extends Subcommand {
 
   @Override
   protected final int run() throws IOException {
+    // Log in before the progress line starts, because it would erase a login program's prompt.
+    ClusterAccess access = ClusterAccess.open(kubeconfig());
     try (ProgressLine begun = new ProgressLine(this)) {
       progress = begun;
       begun.update("asking the cluster");
       try (HeraldClient client =
-          HeraldClient.open(kubeconfig(), Optional.ofNullable(heraldNamespace))) {
+          HeraldClient.open(kubeconfig(), access, Optional.ofNullable(heraldNamespace))) {
         return run(client, begun);
       }
     }

@@ -94,7 +94,12 @@ public final class HeraldClient implements AutoCloseable {
   /** Connects to the cluster, and searches for Herald's namespace unless it is given. */
   public static HeraldClient open(Kubeconfig kubeconfig, Optional<String> namespace)
       throws IOException {
-    ClusterAccess cluster = ClusterAccess.open(kubeconfig);
+    return open(kubeconfig, ClusterAccess.open(kubeconfig), namespace);
+  }
+
+  /** Takes over an open connection, which it also closes after a failure. */
+  static HeraldClient open(Kubeconfig kubeconfig, ClusterAccess cluster, Optional<String> namespace)
+      throws IOException {
     try {
       return new HeraldClient(kubeconfig, cluster, namespace);
     } catch (IOException | RuntimeException e) {
@@ -107,7 +112,7 @@ public final class HeraldClient implements AutoCloseable {
     try {
       return pods("/api/v1/pods");
     } catch (AccessException e) {
-      if (!e.isUnauthorizedOrForbidden()) {
+      if (!e.isDenied()) {
         throw e;
       }
       return podsInDefaultNamespaces();
@@ -127,7 +132,7 @@ public final class HeraldClient implements AutoCloseable {
       try {
         pods.addAll(pods("/api/v1/namespaces/" + candidate + "/pods"));
       } catch (AccessException e) {
-        if (!e.isUnauthorizedOrForbidden()) {
+        if (!e.isDenied()) {
           throw e;
         }
         refusals.add(e);
@@ -277,7 +282,7 @@ public final class HeraldClient implements AutoCloseable {
     } catch (AccessException e) {
       // Continue if the user may not list pods. Their spec only supplies the name of the Secret
       // with the speakers' key, and that name has a default.
-      if (!e.isUnauthorizedOrForbidden()) {
+      if (!e.isDenied()) {
         throw e;
       }
     }
@@ -321,7 +326,7 @@ public final class HeraldClient implements AutoCloseable {
     try {
       return speakers.withNodes(cluster.list("/api/v1/nodes"));
     } catch (AccessException e) {
-      if (!e.isUnauthorizedOrForbidden()) {
+      if (!e.isDenied()) {
         throw e;
       }
       return speakers;

@@ -65,7 +65,7 @@ public final class InstallCommand extends Subcommand {
     KubectlRunner kubectl = new KubectlRunner(cluster.kubeconfig(), folder);
     ManifestSource source = ManifestSource.of(options, folder);
     validateRanges(kubectl);
-    Kubeconfig kubeconfig = kubectl.effectiveConfig();
+    Kubeconfig kubeconfig = cluster.kubeconfig().throughKubectl();
     ClusterFacts facts = readFacts(kubeconfig);
     InstallChecks.requireOneHerald(facts);
     if (options.export) {

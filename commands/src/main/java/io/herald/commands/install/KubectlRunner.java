@@ -2,16 +2,17 @@ package io.herald.commands.install;
 
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.kubernetes.client.KubectlProgram;
 import io.herald.kubernetes.documents.TreeWriter;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Runs kubectl, which renders and applies the manifests. */
 final class KubectlRunner {
@@ -21,7 +22,14 @@ final class KubectlRunner {
   /** A process that a signal has ended has at least this exit status. */
   private static final int SIGNALLED = 128;
 
-  private final Kubeconfig kubeconfig;
+  /**
+   * Matches the start of kubectl's own messages. Whatever it prints before them comes from a login
+   * program.
+   */
+  private static final Pattern OWN_MESSAGE =
+      Pattern.compile("(# )?Warning: |[Ee]rror|The |Unable to |[IWEF]\\d{4} ");
+
+  private final KubectlProgram program;
   private final Path folder;
 
   /** The exit status and the output of one run. */
@@ -31,19 +39,8 @@ final class KubectlRunner {
    * @param folder a directory for temporary files, which only this user can read
    */
   KubectlRunner(Kubeconfig kubeconfig, Path folder) {
-    this.kubeconfig = kubeconfig;
+    this.program = new KubectlProgram(kubeconfig, System.getenv());
     this.folder = folder;
-  }
-
-  /**
-   * Returns the kubeconfig that kubectl really uses, so that Herald's own client talks to the same
-   * cluster. The kubectl of k3s and microk8s finds its file in a place that only it knows.
-   */
-  Kubeconfig effectiveConfig() throws IOException {
-    Result view = run("config", "view", "--raw", "--minify", "--flatten");
-    return view.status() == 0
-        ? Kubeconfig.at(Files.writeString(folder.resolve("kubeconfig"), view.out()))
-        : kubeconfig;
   }
 
   /** Writes objects to a temporary file, and returns its path for the option {@code -f}. */
@@ -69,21 +66,19 @@ final class KubectlRunner {
    * @throws InterruptedIOException if a signal has ended it, as Ctrl-C does
    */
   Result run(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of("kubectl"));
-    command.addAll(List.of(arguments));
-    kubeconfig.file().ifPresent(file -> command.add("--kubeconfig=" + file));
-    kubeconfig.context().ifPresent(context -> command.add("--context=" + context));
+    requireInstalled();
     Path out = folder.resolve("out");
-    Path err = folder.resolve("err");
-    Process process =
-        start(new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile()));
+    Process process = program.command(folder, arguments).redirectOutput(out.toFile()).start();
+    ErrorOutput errors = new ErrorOutput();
+    Thread reader = KubectlProgram.readErrors(process, errors::add);
     try {
-      process.getOutputStream().close();
       if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         throw new InstallException(
             "kubectl %s has not ended within %d minutes"
                 .formatted(arguments[0], TIMEOUT.toMinutes()));
       }
+      // Limit the wait, because a browser that a login program has opened can keep the pipe open.
+      reader.join(1000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while kubectl ran");
@@ -93,15 +88,30 @@ final class KubectlRunner {
     if (process.exitValue() >= SIGNALLED && process.exitValue() < 255) {
       throw new InterruptedIOException("kubectl was interrupted");
     }
-    return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
+    return new Result(process.exitValue(), Files.readString(out), errors.text());
   }
 
-  private static Process start(ProcessBuilder kubectl) throws InstallException {
-    // The user's preferences could change what a command does, for example to a server-side apply.
-    kubectl.environment().put("KUBERC", "off");
-    try {
-      return kubectl.start();
-    } catch (IOException e) {
+  /** Collects kubectl's standard error, and shows the user a login program's prompts at once. */
+  private static final class ErrorOutput {
+    private final StringBuilder text = new StringBuilder();
+    private boolean fromKubectl;
+
+    synchronized void add(String line) {
+      text.append(line);
+      fromKubectl |= OWN_MESSAGE.matcher(line).lookingAt();
+      if (!fromKubectl) {
+        System.err.print(line);
+        System.err.flush();
+      }
+    }
+
+    synchronized String text() {
+      return text.toString();
+    }
+  }
+
+  private void requireInstalled() throws InstallException {
+    if (!program.isInstalled()) {
       throw new InstallException(
           InstallException.UNAVAILABLE,
           "kubectl is not in the PATH. On microk8s, run \"sudo snap alias microk8s.kubectl kubectl\". On RKE2, add"

@@ -29,7 +29,7 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /**
-   * Prepares a connection; nothing is sent yet.
+   * Prepares a connection, and runs the kubeconfig's login program if it has one.
    *
    * @throws IOException when there are no usable credentials
    */

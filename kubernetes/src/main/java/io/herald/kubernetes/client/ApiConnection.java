@@ -117,7 +117,8 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   public static ApiConnection open(Kubeconfig kubeconfig) throws IOException {
-    ApiClient client = client(kubeconfig, PING_INTERVAL, new ConnectRetries());
+    ApiClient client =
+        configured(Credentials.client(kubeconfig, PING_INTERVAL), new ConnectRetries());
     return new ApiConnection(
         client,
         new Channel(client.getHttpClient(), PING_INTERVAL),
@@ -131,23 +132,31 @@ public final class ApiConnection implements AutoCloseable {
    */
   public static ApiConnection openForUrgentTask(Kubeconfig kubeconfig) throws IOException {
     ApiClient client =
-        client(kubeconfig, BULK_PING_INTERVAL, new ServerErrorRetries(), new ConnectRetries());
+        configured(
+            Credentials.client(kubeconfig, BULK_PING_INTERVAL),
+            new ServerErrorRetries(),
+            new ConnectRetries());
     Channel channel = new Channel(client.getHttpClient(), BULK_PING_INTERVAL);
     return new ApiConnection(client, channel, channel);
   }
 
-  /** Opens a connection for a CLI command, with timeouts that tolerate a slow network. */
+  /**
+   * Opens a connection for a CLI command, with timeouts that tolerate a slow network. It goes
+   * through kubectl unless the kubeconfig is self-contained.
+   */
   public static ApiConnection openForCli(Kubeconfig kubeconfig) throws IOException {
-    ApiClient client = client(kubeconfig, CLI_PING_INTERVAL);
+    return openForCli(new KubectlProgram(kubeconfig, System.getenv()));
+  }
+
+  static ApiConnection openForCli(KubectlProgram kubectl) throws IOException {
+    ApiClient client = configured(Credentials.commandClient(kubectl, CLI_PING_INTERVAL));
     return new ApiConnection(
         client,
         new Channel(client.getHttpClient(), CLI_PING_INTERVAL),
         new Channel(client.getHttpClient(), CLI_PING_INTERVAL));
   }
 
-  private static ApiClient client(
-      Kubeconfig kubeconfig, Duration pingInterval, Interceptor... retries) throws IOException {
-    ApiClient client = Credentials.client(kubeconfig, pingInterval);
+  private static ApiClient configured(ApiClient client, Interceptor... retries) {
     client.setUserAgent("herald");
     OkHttpClient.Builder http =
         client

@@ -9,13 +9,14 @@ import io.kubernetes.client.util.KubeConfig;
 import io.kubernetes.client.util.credentials.TokenFileAuthentication;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import okhttp3.OkHttpClient;
-import org.jose4j.lang.JoseException;
 
 /**
  * Configures the Kubernetes client library from a kubeconfig file or from the pod's service
@@ -35,6 +36,66 @@ final class Credentials {
     return files.isEmpty()
         ? build(inCluster(), pingInterval)
         : client(files, KubeconfigFiles.read(files, kubeconfig.context()), pingInterval);
+  }
+
+  /**
+   * Returns the client for a command. It connects directly if the kubeconfig is self-contained or
+   * kubectl is missing, and otherwise through kubectl.
+   */
+  static ApiClient commandClient(KubectlProgram kubectl, Duration pingInterval) throws IOException {
+    Kubeconfig kubeconfig = kubectl.kubeconfig();
+    if (!kubectl.isInstalled()) {
+      return client(kubeconfig, pingInterval);
+    }
+    List<Path> files;
+    KubeconfigContext context;
+    try {
+      files = KubeconfigFiles.of(kubeconfig, kubectl.environment());
+      if (files.isEmpty()) {
+        return build(inCluster(), pingInterval);
+      }
+      context = KubeconfigFiles.read(files, kubeconfig.context());
+      // kubectl cannot read a pipe again.
+      if (!files.stream().allMatch(Files::isRegularFile)
+          || (!kubeconfig.onlyKubectl()
+              && context.isSelfContained()
+              && !hasProxy(context, kubectl.environment()))) {
+        return client(files, context, pingInterval);
+      }
+    } catch (IOException unusable) {
+      // kubectl may find a kubeconfig elsewhere, or understand more of this one.
+      try {
+        return KubectlProxy.client(kubectl);
+      } catch (KubectlProxy.StartException e) {
+        throw kubeconfig.onlyKubectl() ? e : unusable;
+      }
+    }
+    try {
+      return KubectlProxy.client(kubectl);
+    } catch (KubectlProxy.StartException e) {
+      if (kubeconfig.onlyKubectl()) {
+        throw e;
+      }
+      // Do without a kubectl that cannot be a proxy, such as one in a sandbox with its own /tmp.
+      try {
+        return client(files, context, pingInterval);
+      } catch (IOException unusable) {
+        throw e;
+      }
+    }
+  }
+
+  private static boolean hasProxy(KubeconfigContext context, Map<String, String> environment) {
+    try {
+      return ServerProxy.to(
+              KubeconfigContext.text(context.cluster(), "server"),
+              KubeconfigContext.text(context.cluster(), "proxy-url"),
+              environment)
+          .isPresent();
+    } catch (IOException | IllegalArgumentException e) {
+      // Leave a URL that Java cannot use, such as that of an HTTPS proxy, to kubectl.
+      return true;
+    }
   }
 
   private static ApiClient build(ClientBuilder builder, Duration pingInterval) throws IOException {
@@ -95,16 +156,8 @@ final class Credentials {
           "kubeconfig %s names the file %s, which does not exist"
               .formatted(names(files), e.getMessage()),
           e);
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       throw new IOException("kubeconfig " + names(files) + " is unusable: " + e.getMessage(), e);
-    } catch (RuntimeException e) {
-      // Replace the JWT parser's error with advice for the user. The client library parses the
-      // token of an auth-provider itself, and lets that parser's exception escape.
-      String why =
-          ApiProblem.isCausedBy(e, JoseException.class)
-              ? "the token of its auth-provider is invalid; log in again"
-              : e.getMessage();
-      throw new IOException("kubeconfig " + names(files) + " is unusable: " + why, e);
     }
   }
 

@@ -31,7 +31,7 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the credential plugin that a kubeconfig names under {@code exec}, as {@code kubectl} does.
+ * Runs the credential plugin that a kubeconfig names under {@code exec}, where kubectl is missing.
  * The plugin runs again when its token has expired or is rejected. Thread-safe.
  */
 final class ExecPlugin implements Interceptor {

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -149,15 +150,42 @@ final class KubeconfigFiles {
     // context without a user.
     boolean anonymous = context.get("user") == null || context.get("user").equals("");
     Map<Object, Object> user = anonymous ? Map.of() : part(users, "user", context, name, where);
-    Map<Object, Object> withoutLogin = new LinkedHashMap<>(user);
-    withoutLogin.remove("exec");
     KubeConfig config =
         new KubeConfig(
             entry("context", name, context),
             entry("cluster", context.get("cluster"), cluster),
-            anonymous ? new ArrayList<>() : entry("user", context.get("user"), withoutLogin));
+            anonymous ? new ArrayList<>() : entry("user", context.get("user"), withoutLogin(user)));
     config.setContext(name);
     return new KubeconfigContext(config, cluster, user);
+  }
+
+  /**
+   * Replaces the user's ways to log in with the token that is already there. The client library
+   * would redeem a refresh token without saving its successor, and so log the user out of kubectl.
+   */
+  private static Map<Object, Object> withoutLogin(Map<Object, Object> user) {
+    Map<Object, Object> result = new LinkedHashMap<>(user);
+    result.keySet().removeAll(List.of("exec", "auth-provider", "tokenFile"));
+    Map<?, ?> saved = KubeconfigContext.map(KubeconfigContext.map(user, "auth-provider"), "config");
+    Stream.of(
+            KubeconfigContext.text(saved, "id-token"),
+            KubeconfigContext.text(saved, "access-token"),
+            tokenIn(KubeconfigContext.text(user, "tokenFile")),
+            KubeconfigContext.text(user, "token"))
+        .map(String::strip)
+        .filter(token -> !token.isEmpty())
+        .findFirst()
+        .ifPresent(token -> result.put("token", token));
+    return result;
+  }
+
+  private static String tokenIn(String file) {
+    try {
+      return file.isEmpty() ? "" : Files.readString(Path.of(file));
+    } catch (IOException e) {
+      // The user may have another credential, and otherwise the server rejects the request.
+      return "";
+    }
   }
 
   private static Map<Object, Object> part(

@@ -108,7 +108,9 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
       boolean speaksSocks = scheme.startsWith("socks5");
       if (url.getHost() == null || !(speaksSocks || scheme.equals("http"))) {
         throw new IOException(
-            "cannot use the proxy " + withoutLogin(text) + ": use http:// or socks5://HOST:PORT");
+            "cannot use the proxy "
+                + withoutLogin(text)
+                + ": use http:// or socks5://HOST:PORT, or install kubectl");
       }
       int port = url.getPort() < 0 ? (speaksSocks ? 1080 : 80) : url.getPort();
       return new ServerProxy(

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the ways to access a cluster that kubectl supports and the client library does not. */
+/** Tests the ways to access a cluster that must also work where kubectl is missing. */
 @Tag("io")
 class KubeconfigAccessTest {
   private static final String VERSION = "client.authentication.k8s.io/v1";
@@ -81,7 +81,7 @@ class KubeconfigAccessTest {
             """
                 .formatted(cluster, user));
     // A speaker abandons a connection after 100 ms, and the SOCKS proxy here accepts only one.
-    return ApiConnection.openForCli(Kubeconfig.at(file));
+    return ApiConnection.openForCli(new KubectlProgram(Kubeconfig.at(file), Map.of()));
   }
 
   private static void ask(ApiConnection connection) throws ApiException {
@@ -112,13 +112,29 @@ class KubeconfigAccessTest {
   }
 
   @Test
-  void authProvider_malformedToken_asksForANewLogin() {
+  void authProvider_sendsItsSavedTokenAndNeverRedeemsTheRefreshToken() throws Exception {
+    // The token's claims are {"exp":1}.
+    accepted = "e30.eyJleHAiOjF9.c2ln";
     String user =
-        "auth-provider: {name: oidc, config: {id-token: bad, idp-issuer-url: '%s'}}"
-            .formatted(url());
-    assertThatThrownBy(() -> open("server: '" + url() + "'", user))
-        .isInstanceOf(IOException.class)
-        .hasMessageEndingWith("the token of its auth-provider is invalid; log in again");
+        "auth-provider: {name: oidc, config: {id-token: %s, refresh-token: r, client-id: c, idp-issuer-url: '%s'}}"
+            .formatted(accepted, url());
+
+    try (ApiConnection connection = open("server: '" + url() + "'", user)) {
+      ask(connection);
+    }
+
+    assertThat(hosts).containsExactly("/api/v1/nodes");
+  }
+
+  @Test
+  void tokenFile_relativeAndWithAFinalNewline_isSent() throws Exception {
+    Files.writeString(folder.resolve("token"), "t\n");
+
+    try (ApiConnection connection = open("server: '" + url() + "'", "tokenFile: token")) {
+      ask(connection);
+    }
+
+    assertThat(asked.get(0).get("Authorization")).containsExactly("Bearer t");
   }
 
   @Test

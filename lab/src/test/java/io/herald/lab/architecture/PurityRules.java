@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -117,13 +118,14 @@ final class PurityRules {
           .orShould()
           .callMethod(Instant.class, "now");
 
-  /** Only commands write to a terminal. All other code logs. */
+  /** Only commands, and the kubectl that logs in for them, write to a terminal. Other code logs. */
   @ArchTest
   static void speaker_writesNothingToStandardStreams(JavaClasses all) {
     NO_CLASSES_SHOULD_ACCESS_STANDARD_STREAMS.check(
         all.that(
             resideOutsideOfPackages("io.herald.lab..", "io.herald.commands..")
-                .and(not(type(Main.class)))));
+                .and(not(type(Main.class)))
+                .and(not(simpleName("ProxyProcess")))));
   }
 
   @ArchTest static final ArchRule logs_goThroughSlf4j = NO_CLASSES_SHOULD_USE_JAVA_UTIL_LOGGING;
