@@ -937,6 +937,7 @@
                 <class>io.herald.health.liveness.*</class>
                 <class>io.herald.health.deadnodes.verdict.*</class>
                 <class>io.herald.speaker.startup.TrialFaults*</class>
+                <class>io.herald.speaker.startup.TrialRecord*</class>
                 <class>io.herald.speaker.startup.UpdateTrial*</class>
                 <class>io.herald.commands.install.InstallChecks*</class>
                 <class>io.herald.commands.install.InstallFeatures*</class>

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a bad update stops at the first node and can be undone, and that a good one finishes.
+ * Tests that a bad update stops at the first node that it harms and can be undone, and that a good
+ * one finishes.
  */
 @OnCluster
 class BadUpdateIT {
@@ -27,6 +28,13 @@ class BadUpdateIT {
       "/api/v1/namespaces/herald-system/configmaps/herald-settings";
   private static final String CONTAINER =
       "{\"spec\":{\"template\":{\"spec\":{\"containers\":[%s]}}}}";
+
+  private static final String ON_DELETE =
+      SPEAKERS + "{\"spec\":{\"updateStrategy\":{\"type\":\"OnDelete\"}}}";
+
+  /** Makes nft load its library from a folder that has a damaged copy on one node. */
+  private static final String BREAK_NFT =
+      "-n herald-system set env daemonset/speaker LD_LIBRARY_PATH=/broken/$(HERALD_NODE_NAME)";
 
   private final TestCluster herald;
   private String address;
@@ -54,7 +62,16 @@ class BadUpdateIT {
   @AfterEach
   void repair() {
     herald.kubectl(SPEAKERS + CONTAINER.formatted("{\"name\":\"dying\",\"$patch\":\"delete\"}"));
-    herald.kubectl("-n herald-system set env daemonset/speaker HERALD_KUBERNETES_KUBECONFIG-");
+    herald.kubectl(
+        "-n herald-system set env daemonset/speaker HERALD_KUBERNETES_KUBECONFIG- LD_LIBRARY_PATH-");
+    herald.kubectl(
+        SPEAKERS
+            + """
+            {"spec": {"template": {"spec": {
+              "containers": [{"name": "speaker", "volumeMounts": [{"mountPath": "/broken", "$patch": "delete"}]}],
+              "volumes": [{"name": "broken", "$patch": "delete"}]}}}}
+            """
+                .replaceAll("\\s", ""));
     herald.api().delete(SETTINGS);
     herald.kubectl("-n herald-system delete bgppeers,bgpadvertisements --all");
     herald.kubectl(
@@ -170,7 +187,7 @@ class BadUpdateIT {
       router.run("nft", refuse.formatted("")).orThrow("nft");
 
       // The update must begin on a healthy node, so this test deletes that node's pod itself.
-      herald.kubectl(SPEAKERS + "{\"spec\":{\"updateStrategy\":{\"type\":\"OnDelete\"}}}");
+      herald.kubectl(ON_DELETE);
       setMemory("321Mi");
       herald.kubectl(
           "-n herald-system delete pods --field-selector=spec.nodeName=" + nodes.get(1).name());
@@ -181,6 +198,103 @@ class BadUpdateIT {
     } finally {
       router.run("nft", "delete table inet test");
     }
+  }
+
+  @Test
+  @ExpectedFaults({"nft", "node rules"})
+  void nodeRulesThatBreakOnlyOnTheLastNode_stopTheUpdateThere_andBinInstallUndoesIt(
+      @TempDir Path folder) {
+    var nodes = herald.cluster().nodes().stream().map(node -> node.name()).toList();
+    var terminal = new Terminal(herald.cluster(), folder);
+    String last = nodes.get(nodes.size() - 1);
+    useNodeRules(last);
+    herald.replaceSpeakers();
+    awaitWorkingRules(nodes.size());
+    String good = revisions();
+
+    herald.kubectl(ON_DELETE);
+    herald.kubectl(BREAK_NFT);
+    nodes.subList(0, nodes.size() - 1).forEach(this::replaceSpeaker);
+    await().atMost(Duration.ofMinutes(2)).until(() -> readySpeakers() == nodes.size());
+    var result = terminal.run("bin/install --force");
+
+    assertThat(result.exit()).as(result.output()).isEqualTo(1);
+    assertThat(result.output().replaceAll("\\s+", " "))
+        .contains(last + ": the update has stopped", "the node rules (", "are ready again");
+    assertThat(revisions()).isEqualTo(good);
+    herald.awaitPage(address);
+  }
+
+  @Test
+  @ExpectedFaults({"nft", "node rules"})
+  void goodUpdate_passes_althoughItsFirstNodeNeverHadWorkingRules(@TempDir Path folder) {
+    var nodes = herald.cluster().nodes();
+    useNodeRules(nodes.get(0).name());
+    herald.kubectl(BREAK_NFT);
+    herald.replaceSpeakers();
+    awaitWorkingRules(nodes.size() - 1);
+    before = pods();
+
+    herald.kubectl(ON_DELETE);
+    herald.kubectl("-n herald-system rollout restart daemonset/speaker");
+    replaceSpeaker(nodes.get(0).name());
+    var result = new Terminal(herald.cluster(), folder).run("bin/install --force");
+
+    assertThat(result.exit()).as(result.output()).isZero();
+    assertThat(pods()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);
+    Figures.print("the starts of the updated speakers", startTimes().toString());
+    awaitWorkingRules(nodes.size() - 1);
+  }
+
+  /** Turns the node rules on, and mounts the library with which {@link #BREAK_NFT} harms a node. */
+  private void useNodeRules(String harmed) {
+    herald.kubectl("apply -k target/manifests/overlays/node-rules");
+    herald.kubectl(
+        SPEAKERS
+            + """
+            {"spec": {"template": {"spec": {
+              "containers": [{"name": "speaker", "volumeMounts": [{"name": "broken", "mountPath": "/broken"}]}],
+              "volumes": [{"name": "broken", "downwardAPI": {"items": [
+                {"path": "%s/libnftables.so.1", "fieldRef": {"fieldPath": "metadata.name"}}]}}]}}}}
+            """
+                .formatted(harmed)
+                .replaceAll("\\s", ""));
+  }
+
+  /** Waits until this many speakers have had working rules for long enough to record that. */
+  private void awaitWorkingRules(int speakers) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .during(Duration.ofSeconds(20))
+        .pollInterval(Duration.ofSeconds(2))
+        .until(
+            () ->
+                herald.cluster().nodes().stream()
+                        .map(node -> node.namespace().run("nft", "list", "tables").orThrow("nft"))
+                        .filter(tables -> tables.contains("herald"))
+                        .count()
+                    >= speakers);
+  }
+
+  /** Deletes one node's speaker, and waits until its successor's pod exists. */
+  private void replaceSpeaker(String node) {
+    int speakers = herald.cluster().nodes().size();
+    await().atMost(Duration.ofMinutes(2)).until(() -> readySpeakers() == speakers);
+    herald.kubectl("-n herald-system delete pods --field-selector=spec.nodeName=" + node);
+    await().atMost(Duration.ofMinutes(1)).until(() -> pods().size() == speakers);
+  }
+
+  private long readySpeakers() {
+    return herald
+        .kubectl("-n herald-system get pods --no-headers")
+        .lines()
+        .filter(line -> line.contains(" 1/1 "))
+        .count();
+  }
+
+  private String revisions() {
+    return herald.kubectl(
+        "-n herald-system get pods -o jsonpath={.items[*].metadata.labels.controller-revision-hash}");
   }
 
   /** Installs Herald with FRR, and waits until the router has this many routes to the Service. */

@@ -36,6 +36,7 @@ import io.herald.speaker.events.SilentPodEvents;
 import io.herald.speaker.metrics.ApiTraffic;
 import io.herald.speaker.metrics.DhcpMetrics;
 import io.herald.speaker.metrics.SpeakerState;
+import io.herald.speaker.startup.TrialReplica;
 import io.herald.speaker.status.ReplacedSpeakers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,6 +59,7 @@ import org.slf4j.LoggerFactory;
 public final class LongLivedComponents implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LongLivedComponents.class);
 
+  final TrialReplica trial = new TrialReplica();
   final ClusterState clusterState = new ClusterState();
   final SpeakerState speakerState = new SpeakerState(clusterState);
   final WireEvents wireEvents = new WireEvents(speakerState);

@@ -288,6 +288,7 @@ public final class SpeakerGuardian {
     children.spawn(ReplicationActors.flushOnNotice(), "plan-notices");
     children.spawn(
         ReplicatedReports.SPEAKERS.follow(components.clusterState::updateSpeakers), "reports");
+    children.spawn(components.trial.connect(node, components.heartbeat().process()), "trial");
     var receivers =
         new ReplicaStartup.Receivers(
             node,

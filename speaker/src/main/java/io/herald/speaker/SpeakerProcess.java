@@ -37,6 +37,7 @@ import io.herald.speaker.http.RoutesSetup;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.metrics.ClusterMetrics;
 import io.herald.speaker.startup.PortCheck;
+import io.herald.speaker.startup.TrialChecks;
 import io.herald.speaker.startup.UpdateTrial;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.ArrayList;
@@ -143,13 +144,16 @@ public final class SpeakerProcess implements SpeakerControl {
     PodDiscovery.listEarly(context.settings(), context.knownSpeakers());
     try (var components = LongLivedComponents.open(context)) {
       StatusRegistration.register(context, components);
+      var checks =
+          new TrialChecks(
+              context.settings(),
+              context.state(),
+              context.keys(),
+              components.bgp(),
+              components.nodeRules(),
+              this::system);
       UpdateTrial.start(
-          context.settings(),
-          context.state(),
-          context.keys(),
-          context.cluster(),
-          components.bgp(),
-          this::system);
+          context.settings(), context.state(), context.cluster(), checks, components.trial);
       boolean first = true;
       while (startNext(components, first)) {
         first = false;

@@ -15,6 +15,7 @@ import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RouterReport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -112,6 +113,25 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
           return Behaviors.withTimers(
               timers -> Behaviors.receiveMessage(new Follower<>(timers, listener)::onMessage));
         });
+  }
+
+  /**
+   * Reads one node's report from a majority of the live members. The future fails if too few of
+   * them respond, or if the report cannot be decoded.
+   */
+  public CompletableFuture<Optional<R>> read(ActorSystem<?> system, String node) {
+    Replicator.ReadConsistency most =
+        LiveMembers.of(system).readMajority(ReplicatedTable.TIMEOUT.multipliedBy(3));
+    return ReplicatedTable.read(system, table.key(node), most)
+        .thenApply(
+            found -> {
+              try {
+                return read(found.map(LWWRegister::getValue).orElse(ReplicatedTable.NOTHING));
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            })
+        .toCompletableFuture();
   }
 
   private Optional<R> read(byte[] bytes) throws IOException {

@@ -91,16 +91,14 @@ public record PodList(List<Pod> pods) {
   }
 
   /**
-   * Returns the rolling update as the speaker on {@code node} sees it, or empty if no other speaker
-   * runs from a different pod template. Pods that are being deleted do not count, because delaying
-   * the update can no longer preserve them.
+   * Returns the pods as the speaker on {@code node} sees them, or empty if it has no pod. Pods that
+   * are being deleted do not count, because delaying an update can no longer preserve them.
    */
   public Optional<PodUpdate> update(String node) {
     return staying()
         .filter(pod -> pod.node().equals(node))
         .findFirst()
-        .map(own -> new PodUpdate(own, staying().filter(pod -> !pod.equals(own)).toList()))
-        .filter(update -> !update.others().stream().allMatch(update::hasOwnRevision));
+        .map(own -> new PodUpdate(own, staying().filter(pod -> !pod.equals(own)).toList()));
   }
 
   /**

@@ -3,10 +3,7 @@ package io.herald.kubernetes.pods;
 import io.herald.kubernetes.pods.PodList.Pod;
 import java.util.List;
 
-/**
- * A speaker's own pod and those of the other speakers during a rolling update of the DaemonSet,
- * that is, while some of them run from a different pod template.
- */
+/** A speaker's own pod and those of the other speakers, from which it judges a rolling update. */
 public record PodUpdate(Pod own, List<Pod> others) {
 
   public PodUpdate {
@@ -15,6 +12,11 @@ public record PodUpdate(Pod own, List<Pod> others) {
 
   public boolean hasOwnRevision(Pod other) {
     return other.revision().equals(own.revision());
+  }
+
+  /** Returns whether no other speaker runs from a different pod template. */
+  public boolean isLast() {
+    return others.stream().allMatch(this::hasOwnRevision);
   }
 
   /**

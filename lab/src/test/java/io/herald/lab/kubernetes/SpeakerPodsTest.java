@@ -140,7 +140,7 @@ class SpeakerPodsTest {
       server.applyYaml(pod.formatted("a", "new", "Running"));
       server.applyYaml(pod.formatted("b", "new", "Running"));
       server.applyYaml(pod.formatted("evicted", "old", "Failed"));
-      assertThat(pods.list().update("a")).isEmpty();
+      assertThat(pods.list().update("a").orElseThrow().isLast()).isTrue();
 
       server.applyYaml(pod.formatted("c", "old", "Running"));
       assertThat(pods.list().update("a").orElseThrow().own())
@@ -149,7 +149,7 @@ class SpeakerPodsTest {
       assertThat(pods.list().update("unknown")).isEmpty();
 
       server.delete("v1", "Pod", "default", "c");
-      assertThat(pods.list().update("a")).isEmpty();
+      assertThat(pods.list().update("a").orElseThrow().isLast()).isTrue();
     }
   }
 

@@ -6,7 +6,12 @@ import java.util.Optional;
 sealed interface PartState {
   PartState WORKS = new Works();
 
+  /** The state of a part that is turned on, but has neither worked nor failed yet. */
+  PartState STARTS = new Starts();
+
   record Works() implements PartState {}
+
+  record Starts() implements PartState {}
 
   record Fails(String reason) implements PartState {}
 

@@ -53,6 +53,16 @@ record SpeakerPart(Kind kind, Optional<String> name) {
     return kind == Kind.PERMISSIONS;
   }
 
+  /** Returns whether this part also fails when a BGP peer is down. */
+  boolean needsPeer() {
+    return kind == Kind.BGP || kind == Kind.BGP_SESSION;
+  }
+
+  /** Returns the name of this part in a {@link TrialRecord}, which other releases read too. */
+  String key() {
+    return kind.name() + name.map("/"::concat).orElse("");
+  }
+
   @Override
   public String toString() {
     return kind.title + name.map(" "::concat).orElse("");

@@ -9,6 +9,7 @@ import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.datapath.NodeRules;
 import io.herald.kubernetes.AllocatorAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList.Pod;
@@ -16,6 +17,7 @@ import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
 import io.herald.model.state.StateDocument;
@@ -44,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * sessions, Herald's nftables rules, and the allocator's access to the API server. Other speakers
  * may run an earlier release, so a part that they do not report counts as unknown. Not thread-safe.
  */
-final class TrialChecks {
+public final class TrialChecks {
   private static final Logger log = LoggerFactory.getLogger(TrialChecks.class);
 
   private static final Set<String> ALLOCATOR_FAULTS =
@@ -57,23 +59,26 @@ final class TrialChecks {
   private final StateRegistry state;
   private final SpeakerKeys keys;
   private final Optional<NodeBgp> bgp;
+  private final Optional<NodeRules> nodeRules;
 
   private final Supplier<Optional<? extends ActorSystem<?>>> system;
   private boolean allocatorWorks;
   private Map<SpeakerPart, PartState> allocatorFaults = Map.of();
   private Map<Pod, Map<SpeakerPart, PartState>> answers = Map.of();
 
-  TrialChecks(
+  public TrialChecks(
       Settings settings,
       StateRegistry state,
       SpeakerKeys keys,
       Optional<NodeBgp> bgp,
+      Optional<NodeRules> nodeRules,
       Supplier<Optional<? extends ActorSystem<?>>> system) {
     this.system = system;
     this.settings = settings;
     this.state = state;
     this.keys = keys;
     this.bgp = bgp;
+    this.nodeRules = nodeRules;
   }
 
   /**
@@ -87,13 +92,16 @@ final class TrialChecks {
    */
   void refresh(PodUpdate update, boolean listed) {
     allocatorFaults = Map.of();
-    if (listed && !allocatorWorks && !update.isProven() && settings.kubernetes().enabled()) {
+    boolean unproven = !update.isLast() && !update.isProven();
+    if (listed && !allocatorWorks && unproven && settings.kubernetes().enabled()) {
       allocatorFaults = testAllocator();
       allocatorWorks = allocatorFaults.isEmpty();
     }
-    boolean faulty = !ownWithoutBgp().values().stream().allMatch(PartState.WORKS::equals);
+    boolean faulty =
+        !allocatorFaults.isEmpty()
+            || ownRules().values().stream().anyMatch(PartState.Fails.class::isInstance);
     answers =
-        faulty
+        faulty && !update.isLast()
             ? system.get().map(running -> ask(running, update.others())).orElse(answers)
             : Map.of();
   }
@@ -113,9 +121,9 @@ final class TrialChecks {
   }
 
   /** Returns the faults of this speaker that the update may have caused, without blocking. */
-  TrialFaults faults(PodUpdate update) {
-    Map<SpeakerPart, PartState> own = ownWithoutBgp();
-    bgp.ifPresent(router -> own.putAll(ownBgp(router)));
+  TrialFaults faults(PodUpdate update, TrialRecord.Parts baseline) {
+    Map<SpeakerPart, PartState> own = own();
+    own.putAll(allocatorFaults);
     Map<Pod, Map<SpeakerPart, PartState>> others = new HashMap<>();
     for (Pod pod : update.others()) {
       Map<SpeakerPart, PartState> results = new HashMap<>(answers.getOrDefault(pod, Map.of()));
@@ -123,14 +131,27 @@ final class TrialChecks {
           .ifPresent(report -> results.putAll(ofRouter(report, List.of())));
       others.put(pod, results);
     }
-    return TrialFaults.of(update, own, others);
+    return TrialFaults.of(update, baseline, own, others);
   }
 
-  private Map<SpeakerPart, PartState> ownWithoutBgp() {
+  /** Returns the state of this speaker's nftables rules and of its BGP, without blocking. */
+  Map<SpeakerPart, PartState> own() {
+    Map<SpeakerPart, PartState> own = ownRules();
+    bgp.ifPresent(router -> own.putAll(ownBgp(router)));
+    return own;
+  }
+
+  private Map<SpeakerPart, PartState> ownRules() {
     JsonObject sections = new JsonObject();
     state.state(Set.of(StateSection.RINGS, StateSection.RULES)).forEach(sections::add);
     Map<SpeakerPart, PartState> own = ofState(StateDocument.read(Tree.of(sections).fields()));
-    own.putAll(allocatorFaults);
+    // The rules report no problem before the first attempts to load them have failed.
+    if (nodeRules.filter(rules -> !rules.status().settled()).isPresent()) {
+      own.replace(Kind.NODE_RULES.part(), PartState.WORKS, PartState.STARTS);
+    }
+    if (own.containsKey(Kind.NODE_RULES.part())) {
+      own.putIfAbsent(Kind.FAILOVER_RULES.part(), PartState.STARTS);
+    }
     return own;
   }
 
@@ -138,6 +159,8 @@ final class TrialChecks {
     Map<SpeakerPart, PartState> own =
         ofRouter(
             router.report(), router.nodeRouting().peers().stream().map(p -> p.name()).toList());
+    // The BGP peers may not have arrived from the allocator yet.
+    own.putIfAbsent(Kind.BGP.part(), PartState.STARTS);
     // Look for the socket of the FRR in this pod, because a node without BGP peers reports no
     // problem with FRR.
     Path socket = Path.of(settings.bgp().frrSockets(), "bgpd.vty");
@@ -145,6 +168,26 @@ final class TrialChecks {
       own.putAll(fault(Kind.FRR, "its socket " + socket + " does not exist"));
     }
     return own;
+  }
+
+  /**
+   * Returns the parts that the last reports of a stopped speaker show. A problem with FRR is left
+   * out, because the pod's FRR may have stopped before the speaker.
+   */
+  static Map<SpeakerPart, PartState> ofReports(
+      SpeakerReport speaker, Optional<RouterReport> router) {
+    Map<SpeakerPart, PartState> results = new HashMap<>();
+    router
+        .filter(report -> report.problem().isEmpty())
+        .ifPresent(report -> results.putAll(ofRouter(report, List.of())));
+    // Rules that are settled work, and their problem then concerns only spread addresses.
+    speaker
+        .nodeRules()
+        .filter(rules -> rules.settled() || !rules.problem().isEmpty())
+        .filter(rules -> !rules.problem().equals(KubeProxy.REPLACED))
+        .map(rules -> rules.settled() ? PartState.WORKS : new PartState.Fails(rules.problem()))
+        .ifPresent(rules -> results.put(Kind.NODE_RULES.part(), rules));
+    return results;
   }
 
   /**

@@ -2,22 +2,21 @@ package io.herald.speaker.startup;
 
 import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.PodUpdate;
+import io.herald.speaker.startup.TrialRecord.Parts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The faults that a speaker has after a rolling update, and that the update may have caused. A
- * fault counts if its part works on at least half of the other speakers that are known to use it.
- * An update is therefore not held up by a fault that most speakers had before, nor by speakers that
- * cannot be reached. A missing permission always counts, because all revisions share one role.
+ * Decides which faults of an updated speaker the update has caused. Each part is compared with the
+ * same part of the node's previous speaker. Only if that is unknown, the part is compared with the
+ * other speakers. A missing permission always counts, because all revisions share one role.
  *
- * @param ofRevision the faults of parts that work on no ready speaker with this revision of the
- *     DaemonSet. These faults stop the update.
- * @param ofNode the faults of parts that work on another node with this revision. They do not stop
- *     the update, because the node's previous speaker probably had them too.
+ * @param ofRevision the faults that stop the update
+ * @param awaited the parts that do not work yet, and for which the update waits for at most one
+ *     trial period
  */
-record TrialFaults(List<Fault> ofRevision, List<Fault> ofNode) {
+record TrialFaults(List<Fault> ofRevision, List<SpeakerPart> awaited) {
   static final TrialFaults NONE = new TrialFaults(List.of(), List.of());
 
   record Fault(SpeakerPart part, String reason) {
@@ -27,35 +26,60 @@ record TrialFaults(List<Fault> ofRevision, List<Fault> ofNode) {
     }
   }
 
-  /**
-   * Compares this speaker's parts with those of the others. A map lacks the parts whose state is
-   * unknown.
-   */
+  private enum Verdict {
+    PASS,
+    WAIT,
+    STOP
+  }
+
+  /** Judges this speaker's parts. A map lacks the parts whose state is unknown. */
   static TrialFaults of(
       PodUpdate update,
+      Parts baseline,
       Map<SpeakerPart, PartState> own,
       Map<Pod, Map<SpeakerPart, PartState>> others) {
     List<Fault> ofRevision = new ArrayList<>();
-    List<Fault> ofNode = new ArrayList<>();
+    List<SpeakerPart> awaited = new ArrayList<>();
     for (SpeakerPart part : own.keySet().stream().sorted(SpeakerPart.ORDER).toList()) {
       if (own.get(part) instanceof PartState.Fails fails) {
-        // Do not compare with updated speakers that are not ready yet. If the update broke a part
-        // on two of them, each would otherwise conclude that the update is not the cause.
-        List<Pod> users =
-            others.keySet().stream()
-                .filter(pod -> pod.ready() || !update.hasOwnRevision(pod))
-                .filter(pod -> others.get(pod).containsKey(part))
-                .toList();
-        List<Pod> working =
-            users.stream()
-                .filter(pod -> others.get(pod).get(part).equals(PartState.WORKS))
-                .toList();
-        if (part.isShared() || (!working.isEmpty() && 2 * working.size() >= users.size())) {
-          (working.stream().anyMatch(update::hasOwnRevision) ? ofNode : ofRevision)
-              .add(new Fault(part, fails.reason()));
+        switch (judge(part, update, baseline, others)) {
+          case STOP -> ofRevision.add(new Fault(part, fails.reason()));
+          case WAIT -> awaited.add(part);
+          case PASS -> {}
         }
+      } else if (PartState.STARTS.equals(own.get(part))
+          && baseline.working().contains(part.key())) {
+        awaited.add(part);
       }
     }
-    return new TrialFaults(ofRevision, ofNode);
+    return new TrialFaults(ofRevision, awaited);
+  }
+
+  private static Verdict judge(
+      SpeakerPart part,
+      PodUpdate update,
+      Parts baseline,
+      Map<Pod, Map<SpeakerPart, PartState>> others) {
+    if (part.isShared()) {
+      return Verdict.STOP;
+    } else if (baseline.failing().contains(part.key())) {
+      return Verdict.PASS;
+    }
+    // Do not compare with updated speakers that are not ready yet. If the update broke a part on
+    // two of them, each would otherwise conclude that the update is not the cause.
+    List<Pod> users =
+        others.keySet().stream()
+            .filter(pod -> pod.ready() || !update.hasOwnRevision(pod))
+            .filter(pod -> others.get(pod).containsKey(part))
+            .toList();
+    List<Pod> working =
+        users.stream().filter(pod -> others.get(pod).get(part).equals(PartState.WORKS)).toList();
+    if (baseline.working().contains(part.key())) {
+      boolean peerIsDown = part.needsPeer() && !users.isEmpty() && working.isEmpty();
+      return peerIsDown ? Verdict.PASS : Verdict.STOP;
+    } else if (update.isLast() || working.isEmpty() || 2 * working.size() < users.size()) {
+      return Verdict.PASS;
+    }
+    return working.stream().anyMatch(update::hasOwnRevision) ? Verdict.WAIT : Verdict.STOP;
   }
 }

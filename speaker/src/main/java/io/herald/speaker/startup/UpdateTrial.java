@@ -1,10 +1,8 @@
 package io.herald.speaker.startup;
 
-import akka.actor.typed.ActorSystem;
-import io.herald.bgp.node.NodeBgp;
-import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
@@ -13,6 +11,7 @@ import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.http.StateRegistry;
+import io.herald.speaker.startup.TrialRecord.Parts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -29,15 +27,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an updated speaker's pod unready until the speaker has worked for a trial period, 40 s by
- * default, so that a bad rolling update stops at the first node. The speaker announces addresses as
- * usual in the meantime. It works if it meets the other readiness conditions, and has none of the
- * {@link TrialFaults} that its revision causes. Once the earlier pods of a revision are ready
- * without a restart, its later speakers skip the trial period.
+ * default, so that a bad rolling update stops at the first node that it harms. The speaker
+ * announces addresses as usual in the meantime. It works if it meets the other readiness
+ * conditions, and has none of the {@link TrialFaults} that its revision causes. Once the earlier
+ * pods of a revision are ready without a restart, its later speakers skip the trial period.
  *
  * <p>The DaemonSet's {@code minReadySeconds} is not used for this, because it would also delay a
- * first installation and the last node of an update, where no other speaker is left to protect. If
- * the pods cannot be listed, there is no trial, because readiness must not depend on the API
- * server.
+ * first installation and every later node of an update. If the pods cannot be listed, there is no
+ * trial, because readiness must not depend on the API server.
  */
 public final class UpdateTrial {
   private static final Logger log = LoggerFactory.getLogger(UpdateTrial.class);
@@ -46,6 +43,9 @@ public final class UpdateTrial {
   private static final int ROUND_MILLIS = 250;
   private static final int ROUNDS_BETWEEN_LISTS = 20;
   private static final int MAX_EXTENSIONS = 5;
+
+  /** How often a speaker that has passed its trial brings its {@link TrialRecord} up to date. */
+  private static final Duration RECORD_INTERVAL = Duration.ofSeconds(10);
 
   /**
    * How long a fault of an updated speaker may last before the update is reported as stopped. BGP
@@ -74,16 +74,15 @@ public final class UpdateTrial {
 
   /**
    * Starts a thread that keeps this speaker's pod unready for a trial period during a rolling
-   * update. The thread ends as soon as it finds that no update is in progress. There is no trial if
-   * its length is set to 0, or if the speakers are found through a fixed list.
+   * update. The thread then keeps the speaker's {@link TrialRecord} up to date. There is no trial
+   * if its length is set to 0, or if the speakers are found through a fixed list.
    */
   public static void start(
       Settings settings,
       StateRegistry state,
-      SpeakerKeys keys,
       ClusterView cluster,
-      Optional<NodeBgp> bgp,
-      Supplier<Optional<? extends ActorSystem<?>>> system) {
+      TrialChecks checks,
+      TrialReplica replica) {
     Duration length = settings.cluster().updateTrial();
     if (length.isZero() || settings.discovery().method() == Settings.Discovery.Method.LIST) {
       return;
@@ -96,9 +95,13 @@ public final class UpdateTrial {
             var pods =
                 new SpeakerPods(
                     account, settings.node().namespace(), settings.discovery().podLabelSelector());
-            var checks = new TrialChecks(settings, state, keys, bgp, system);
             BooleanSupplier joined = () -> cluster.own().identity().isPresent();
-            new UpdateTrial(length).run(pods, settings.node().name(), state, checks, joined);
+            Optional<Pod> own =
+                new UpdateTrial(length)
+                    .run(pods, settings.node().name(), state, checks, replica, joined);
+            if (own.isPresent()) {
+              keepRecord(own.get(), checks, replica);
+            }
           } catch (IOException e) {
             log.debug("there is no update trial outside a pod", e);
           } catch (InterruptedException e) {
@@ -107,11 +110,23 @@ public final class UpdateTrial {
         });
   }
 
-  private void run(
+  private static void keepRecord(Pod pod, TrialChecks checks, TrialReplica replica)
+      throws InterruptedException {
+    while (true) {
+      replica
+          .own(pod)
+          .ifPresent(own -> replica.write(own.with(Parts.of(checks.own())).thatPassed()));
+      TimeUnit.MILLISECONDS.sleep(RECORD_INTERVAL.toMillis());
+    }
+  }
+
+  /** Returns this speaker's pod when its trial has ended, or empty if it has no pod. */
+  private Optional<Pod> run(
       SpeakerPods pods,
       String node,
       StateRegistry state,
       TrialChecks checks,
+      TrialReplica replica,
       BooleanSupplier joined)
       throws InterruptedException {
     Optional<PodUpdate> update = Optional.empty();
@@ -119,13 +134,14 @@ public final class UpdateTrial {
     boolean checked = false;
     try {
       for (long round = 0; ; round++) {
-        if (round % ROUNDS_BETWEEN_LISTS == 0) {
+        // Without earlier speakers, one list is enough. That spares the API server at every start.
+        if (round % ROUNDS_BETWEEN_LISTS == 0 && update.filter(PodUpdate::isLast).isEmpty()) {
           checked = false;
           try {
             update = pods.list().update(node);
             listed = true;
             if (update.isEmpty()) {
-              return;
+              return Optional.empty();
             }
           } catch (IOException e) {
             listed = false;
@@ -133,20 +149,26 @@ public final class UpdateTrial {
           }
         }
         if (update.isPresent()) {
+          Optional<TrialRecord> own = replica.own(update.get().own());
           // The speaker counts as serving if it meets all other readiness conditions and has joined
           // a cluster, because some conditions are registered only then. It never does in the first
           // iteration, so that the pod is marked unready before any check can block.
           boolean serves =
               round > 0
+                  && own.isPresent()
                   && joined.getAsBoolean()
                   && Set.of(NAME).containsAll(state.notReady().keySet());
           if (serves && !checked) {
             checks.refresh(update.get(), listed);
             checked = true;
           }
-          TrialFaults faults = serves ? checks.faults(update.get()) : TrialFaults.NONE;
+          TrialFaults faults = TrialFaults.NONE;
+          if (serves) {
+            faults = checks.faults(update.get(), own.orElseThrow().baseline());
+            replica.write(own.orElseThrow().with(Parts.of(checks.own())));
+          }
           if (!publish(update.get(), serves, faults, state, Duration.ofNanos(System.nanoTime()))) {
-            return;
+            return update.map(PodUpdate::own);
           }
         }
         TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
@@ -165,8 +187,8 @@ public final class UpdateTrial {
    * by luck.
    *
    * <p>A speaker skips the period if its revision already works on other nodes ({@link
-   * PodUpdate#isProven}). If it has a fault that they do not have, it still waits until the fault
-   * or the period ends, so that its BGP sessions can come up before the next speaker is replaced.
+   * PodUpdate#isProven}), or if no earlier speaker is left to protect. It still waits for its
+   * {@link TrialFaults#awaited} parts, until they work or the period ends.
    *
    * @param serves whether the speaker meets the other readiness conditions
    */
@@ -181,7 +203,7 @@ public final class UpdateTrial {
     }
     faultySince = faulty ? faultySince.or(() -> Optional.of(now)) : Optional.empty();
     Duration required =
-        update.isProven() && faults.ofNode().isEmpty()
+        (update.isProven() || update.isLast()) && faults.awaited().isEmpty()
             ? Duration.ZERO
             : length.multipliedBy(1 + Math.min(restarts, MAX_EXTENSIONS));
 
@@ -191,15 +213,18 @@ public final class UpdateTrial {
             + String.join(", ", Records.texts(faults.ofRevision()));
     Optional<Problem> problem =
         memoryProblem(update.own().memoryLimit(), node)
+            .filter(unused -> !update.isLast())
             .or(
                 () ->
-                    Optional.of(stopped(node, cause))
+                    Optional.of(update.isLast() ? stoppedAtLast(node, cause) : stopped(node, cause))
                         .filter(unused -> hasLasted(faultySince, FAULT_GRACE, now)));
     String waiting =
         faulty
             ? cause
-            : "the update continues when this speaker has worked for %d s"
-                .formatted(required.toSeconds());
+            : required.isZero()
+                ? "the speaker is starting"
+                : "the update continues when this speaker has worked for %d s"
+                    .formatted(required.toSeconds());
     String reason =
         problem.map(Problem::line).orElse(hasLasted(workingSince, required, now) ? "" : waiting);
     state.readiness(NAME, () -> reason);
@@ -219,6 +244,15 @@ public final class UpdateTrial {
         "the update has stopped at this node, because " + cause,
         "correct the cause, or run kubectl herald undo. Do so before any node or kubelet restarts,"
             + " because Kubernetes then replaces that node's working speaker too (docs/upgrade.md)");
+  }
+
+  /** {@code kubectl herald undo} copies an earlier speaker, and none is left at the last node. */
+  private static Problem stoppedAtLast(String node, String cause) {
+    return Problem.error(
+        ProblemCode.UPDATE_STOPPED,
+        node,
+        "the update has stopped at this node, because " + cause,
+        "correct the cause, or restore the previous version and settings (docs/upgrade.md)");
   }
 
   private static Optional<Problem> memoryProblem(String limit, String node) {

@@ -9,6 +9,7 @@ import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
 import io.herald.model.state.StateDocument;
 import io.herald.speaker.startup.SpeakerPart.Kind;
+import io.herald.speaker.startup.TrialRecord.Parts;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,10 @@ class TrialFaultsTest {
   private static TrialFaults compare(
       Map<SpeakerPart, PartState> own, Map<Pod, Map<SpeakerPart, PartState>> all) {
     return TrialFaults.of(
-        new PodUpdate(pod("own", "new", false), List.copyOf(all.keySet())), own, all);
+        new PodUpdate(pod("own", "new", false), List.copyOf(all.keySet())),
+        Parts.UNKNOWN,
+        own,
+        all);
   }
 
   /** Each other speaker is old, new or in its trial, and its FRR works, fails or is unknown. */
@@ -49,7 +53,66 @@ class TrialFaultsTest {
     "old:fails,              nothing",
     "old:unknown,            nothing"
   })
-  void fault_countsOnlyIfThePartWorksForAtLeastHalfOfTheOthers(String speakers, String blamed) {
+  void withoutAPredecessor_faultCountsIfThePartWorksForHalfOfTheOthers(
+      String speakers, String blamed) {
+    var others = others(FRR, speakers);
+
+    assertThat(compare(Map.of(FRR, BROKEN), others))
+        .isEqualTo(
+            new TrialFaults(
+                blamed.equals("revision")
+                    ? List.of(new TrialFaults.Fault(FRR, "broken"))
+                    : List.of(),
+                blamed.equals("node") ? List.of(FRR) : List.of()));
+    assertThat(compare(Map.of(FRR, PartState.WORKS), others)).isEqualTo(TrialFaults.NONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Columns: the part; its state in the predecessor, here and in the other speakers; the result.
+    "NODE_RULES,  works,   fails,  new:works new:works, stop",
+    "NODE_RULES,  works,   fails,  old:works new:works, stop",
+    "NODE_RULES,  works,   fails,  old:fails old:fails, stop",
+    "NODE_RULES,  works,   fails,  old:unknown,         stop",
+    "NODE_RULES,  fails,   fails,  old:works old:works, pass",
+    "NODE_RULES,  fails,   fails,  old:works new:works, pass",
+    "NODE_RULES,  works,   works,  old:fails,           pass",
+    "NODE_RULES,  works,   starts, old:works new:works, wait",
+    "NODE_RULES,  fails,   starts, old:works,           pass",
+    // The update turns the part on, or the predecessor is unknown.
+    "NODE_RULES,  unknown, starts, old:works,           pass",
+    "NODE_RULES,  unknown, fails,  old:unknown,         pass",
+    "NODE_RULES,  unknown, fails,  new:works new:works, pass",
+    // A peer that no other speaker reaches is down.
+    "BGP_SESSION, works,   fails,  old:fails new:fails, pass",
+    "BGP,         works,   fails,  new:fails,           pass",
+    "BGP_SESSION, works,   fails,  old:fails old:fails new:works, stop",
+    "BGP_SESSION, works,   fails,  old:unknown trial:fails, stop",
+    "PERMISSIONS, fails,   fails,  old:fails,           stop"
+  })
+  void part_isComparedWithThePredecessor(
+      Kind kind, String before, String now, String speakers, String result) {
+    SpeakerPart part = kind.part();
+    var others = others(part, speakers);
+    var update = new PodUpdate(pod("own", "new", false), List.copyOf(others.keySet()));
+
+    assertThat(TrialFaults.of(update, Parts.of(state(part, before)), state(part, now), others))
+        .isEqualTo(
+            new TrialFaults(
+                result.equals("stop") ? List.of(new TrialFaults.Fault(part, "broken")) : List.of(),
+                result.equals("wait") ? List.of(part) : List.of()));
+  }
+
+  private static Map<SpeakerPart, PartState> state(SpeakerPart part, String state) {
+    return switch (state) {
+      case "works" -> Map.of(part, PartState.WORKS);
+      case "starts" -> Map.of(part, PartState.STARTS);
+      case "fails" -> Map.of(part, BROKEN);
+      default -> Map.of();
+    };
+  }
+
+  private static Map<Pod, Map<SpeakerPart, PartState>> others(SpeakerPart part, String speakers) {
     Map<Pod, Map<SpeakerPart, PartState>> others = new HashMap<>();
     for (String speaker : speakers.split(" ", -1)) {
       others.put(
@@ -57,18 +120,9 @@ class TrialFaultsTest {
               "n" + others.size(),
               speaker.startsWith("old") ? "old" : "new",
               !speaker.startsWith("trial")),
-          speaker.endsWith("unknown")
-              ? Map.of()
-              : Map.of(FRR, speaker.endsWith("works") ? PartState.WORKS : BROKEN));
+          state(part, speaker.substring(speaker.indexOf(':') + 1)));
     }
-
-    var fault = List.of(new TrialFaults.Fault(FRR, "broken"));
-    assertThat(compare(Map.of(FRR, BROKEN), others))
-        .isEqualTo(
-            new TrialFaults(
-                blamed.equals("revision") ? fault : List.of(),
-                blamed.equals("node") ? fault : List.of()));
-    assertThat(compare(Map.of(FRR, PartState.WORKS), others)).isEqualTo(TrialFaults.NONE);
+    return others;
   }
 
   @ParameterizedTest

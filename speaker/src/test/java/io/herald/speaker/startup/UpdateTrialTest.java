@@ -58,10 +58,28 @@ class UpdateTrialTest {
     assertThat(run(later, 100)).isEqualTo(100);
 
     serves = true;
+    faults = new TrialFaults(List.of(), List.of(SpeakerPart.Kind.BGP.part()));
+    assertThat(run(later, 1000)).isEqualTo(40);
+  }
+
+  @Test
+  void lastSpeaker_isReadyAtOnce_evenIfItHasRestartedOrHasLittleMemory() {
+    assertThat(run(new PodUpdate(pod("new", false, 0, "100Mi"), List.of()), 1000)).isZero();
+    assertThat(run(new PodUpdate(pod("new", false, 2, ""), List.of()), 1000)).isLessThan(2);
+  }
+
+  @Test
+  void lastSpeaker_withANewFault_stopsTheUpdate_andDoesNotAdviseUndo() {
     faults =
         new TrialFaults(
-            List.of(), List.of(new TrialFaults.Fault(SpeakerPart.Kind.BGP.part(), "down")));
-    assertThat(run(later, 1000)).isEqualTo(40);
+            List.of(new TrialFaults.Fault(SpeakerPart.Kind.FRR.part(), "no answer")), List.of());
+    var last = new PodUpdate(pod("new", false, 0, ""), List.of(pod("new", true, 0, "")));
+
+    assertThat(run(last, 1000)).isEqualTo(1000);
+    assertThat(state.problems())
+        .singleElement()
+        .extracting(Problem::line, InstanceOfAssertFactories.STRING)
+        .contains("FRR (no answer)", "restore the previous version");
   }
 
   @Test
