@@ -92,6 +92,10 @@ public record UpdateWithDownNodes(
    * generation can have it too.
    */
   private boolean isCurrent(Tree pod) {
+    if (revisions.isEmpty()
+        && status("updatedNumberScheduled") >= status("desiredNumberScheduled")) {
+      return true;
+    }
     String generation =
         daemonSet.at("metadata", "annotations").text("deprecated.daemonset.template.generation");
     Stream<Tree> current =

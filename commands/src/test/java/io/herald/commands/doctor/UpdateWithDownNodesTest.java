@@ -138,4 +138,17 @@ class UpdateWithDownNodesTest {
     assertThat(finding.map(found -> found.message() + " / " + found.fix()).orElse("nothing"))
         .matches(".*" + expected);
   }
+
+  @ParameterizedTest
+  @CsvSource({"old new old?x, 1, 1", "back new old?x, 2, 0", "back back back?x, 3, 0"})
+  void withoutThePermissionForRevisions_podsAndStatusShowWhatIsOutdated(
+      String pods, int updated, int outdated) {
+    var known = update(pods, "c", "2 3 3 2", "1");
+    var daemonSet = known.daemonSet().json();
+    daemonSet.getAsJsonObject("status").addProperty("updatedNumberScheduled", updated);
+
+    var update = new UpdateWithDownNodes(Tree.of(daemonSet), known.pods(), known.down(), List.of());
+
+    assertThat(update.outdated()).hasSize(outdated);
+  }
 }
