@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -216,7 +217,12 @@ class BadUpdateIT {
     herald.kubectl(BREAK_NFT);
     nodes.subList(0, nodes.size() - 1).forEach(this::replaceSpeaker);
     await().atMost(Duration.ofMinutes(2)).until(() -> readySpeakers() == nodes.size());
-    var result = terminal.run("bin/install --force");
+    var install = CompletableFuture.supplyAsync(() -> terminal.run("bin/install --force"));
+    // The installer's undo restores OnDelete too, which this test needed only to choose the order.
+    awaitStrategy("RollingUpdate");
+    awaitStrategy("OnDelete");
+    herald.kubectl(ON_DELETE.replace("OnDelete", "RollingUpdate"));
+    var result = install.join();
 
     assertThat(result.exit()).as(result.output()).isEqualTo(1);
     assertThat(result.output().replaceAll("\\s+", " "))
@@ -282,6 +288,14 @@ class BadUpdateIT {
     await().atMost(Duration.ofMinutes(2)).until(() -> readySpeakers() == speakers);
     herald.kubectl("-n herald-system delete pods --field-selector=spec.nodeName=" + node);
     await().atMost(Duration.ofMinutes(1)).until(() -> pods().size() == speakers);
+  }
+
+  private void awaitStrategy(String type) {
+    var query = "-n herald-system get daemonset speaker -o jsonpath={.spec.updateStrategy.type}";
+    await()
+        .atMost(Duration.ofMinutes(3))
+        .pollInterval(Duration.ofSeconds(2))
+        .until(() -> herald.kubectl(query).contains(type));
   }
 
   private long readySpeakers() {
