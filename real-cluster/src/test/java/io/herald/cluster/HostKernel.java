@@ -1,5 +1,7 @@
 package io.herald.cluster;
 
+import java.nio.charset.StandardCharsets;
+import io.herald.model.testing.TestProcess;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.jna.Memory;
 import com.sun.jna.NativeLibrary;
@@ -7,7 +9,6 @@ import com.sun.jna.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.NetworkInterface;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -110,12 +111,7 @@ final class HostKernel {
     }
   }
 
-  private static String run(String... command) throws IOException {
-    var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(String.join(" ", command) + " failed: " + output);
-    }
-    return output;
+  private static String run(String... command) {
+    return TestProcess.of(command).run().orThrow();
   }
 }
