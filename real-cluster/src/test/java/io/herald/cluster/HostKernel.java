@@ -1,14 +1,14 @@
 package io.herald.cluster;
 
-import java.nio.charset.StandardCharsets;
-import io.herald.model.testing.TestProcess;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.jna.Memory;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
+import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;

@@ -20,6 +20,7 @@ import org.junit.platform.suite.api.Suite;
   UpgradePageIT.class,
   LoginIT.class,
   InstallerIT.class,
+  UpdateWithANodeOffIT.class,
   UninstallIT.class,
   NetworkPoolsIT.class,
   ChartIT.class,
