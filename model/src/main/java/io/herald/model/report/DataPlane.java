@@ -95,7 +95,7 @@ public enum DataPlane {
         Support.YES,
         Support.YES,
         Support.YES),
-    GATEWAYS("Gateways", Support.YES, Support.MAYBE, Support.NO, Support.NO, Support.MAYBE);
+    GATEWAYS("Gateways", Support.YES, Support.MAYBE, Support.NO, Support.NO, Support.YES);
 
     private final String title;
 
