@@ -268,8 +268,9 @@ class FluxIT {
   }
 
   /** Returns the page's release, whose last lines are the values under {@code speaker}. */
+  /** Returns the page's release, with the version that this test publishes. */
   private static String release() {
-    return block(PAGE, RELEASE);
+    return block(PAGE, RELEASE).replaceAll("tag: \\S+", "tag: 1.2.3");
   }
 
   private static String pool() {

@@ -57,9 +57,10 @@ final class LoopbackRegistry implements AutoCloseable {
     }
   }
 
-  /** Rewrites the manual's commands, so that they use this registry instead of the example. */
+  /** Rewrites the manual's commands, so that they use this registry and its release. */
   String adapt(String commands) {
     return commands
+        .replaceAll("(charts/herald --version) \\S+", "$1 1.2.3")
         .replace("oci://registry.example", "--plain-http oci://registry.example")
         .replace("registry.example", host());
   }

@@ -34,14 +34,13 @@ class ManualIT {
    */
   private static final Map<String, String> OTHER_WAYS =
       Map.of(
-          "README.md ### Remove it", "UninstallIT",
           "docs/install.md ## With kubectl", "TestCluster",
           "docs/releases.md", "ChartIT",
           "docs/cilium.md", "CiliumIT",
           "docs/upgrade.md ### Upgrade", "UpgradePageIT",
           "docs/upgrade.md ### Go back", "UpgradePageIT",
           "docs/upgrade.md ### From Helm to kubectl", "OlderKubernetesIT",
-          "docs/upgrade.md ### Keeping the pools", "UninstallIT and MigrationIT",
+          "docs/upgrade.md ### Remove", "UninstallIT, MigrationIT and ChartIT",
           "docs/upgrade.md ### Deleting the pools too", "UninstallIT");
 
   /** These pages need a DHCP server or a router. */

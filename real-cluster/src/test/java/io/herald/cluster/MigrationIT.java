@@ -313,7 +313,7 @@ class MigrationIT {
     assertThat(written).as("nothing else is written").isEqualTo(annotations);
 
     new Manual("docs/upgrade.md")
-        .commands("Keeping the pools").stream()
+        .commands("Remove after a migration").stream()
             .map(Manual.Command::text)
             .filter(text -> text.startsWith("NAMESPACE="))
             .forEach(text -> terminal.run(text).orThrow(text));

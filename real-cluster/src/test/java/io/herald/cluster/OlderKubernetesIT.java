@@ -78,7 +78,9 @@ class OlderKubernetesIT {
       var helm4 = new Kubectl(Programs.folder(version).resolve("helm").toString(), kubeconfig);
       toHelmAndBack(cluster, terminal, helm4, " --server-side=false");
 
-      new Manual("README.md").kubectl("Remove it").forEach(line -> kubectl(cluster, line));
+      new Manual("docs/upgrade.md")
+          .kubectl("Remove with kubectl")
+          .forEach(line -> kubectl(cluster, line));
       assertThat(kubectl(cluster, "get daemonsets,clusterroles,ipaddresspools -A -o name"))
           .contains("ipaddresspool.metallb.io/default")
           .doesNotContain("speaker", "herald");

@@ -120,7 +120,7 @@ class RoutedServicesIT {
       assertThat(configurations(own))
           .allSatisfy((frr, now) -> assertThat(now).containsAll(before.get(frr)));
       herald.awaitRoutes(theirs, NodesFrr.PREFIX);
-      new Manual("README.md").kubectl("Remove it").forEach(herald::kubectl);
+      new Manual("docs/upgrade.md").kubectl("Remove with kubectl").forEach(herald::kubectl);
       TestCluster.poll(
           "Herald's part to go, and nothing else",
           () -> Optional.of(configurations(own)).filter(before::equals));

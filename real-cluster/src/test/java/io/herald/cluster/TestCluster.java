@@ -162,9 +162,9 @@ public final class TestCluster implements AutoCloseable {
     installed = installed();
   }
 
-  /** Removes Herald as the README describes, and waits until its pods are gone. */
+  /** Removes Herald as docs/upgrade.md describes, and waits until its pods are gone. */
   void uninstall() {
-    new Manual(Manual.README).kubectl("Remove it").forEach(this::kubectl);
+    new Manual("docs/upgrade.md").kubectl("Remove with kubectl").forEach(this::kubectl);
     poll(
         "the speakers' pods to end",
         () -> Optional.of(api.list("/api/v1/namespaces/herald-system/pods")).filter(List::isEmpty));

@@ -41,7 +41,7 @@ class UninstallIT {
     herald.awaitPage(address);
     herald.kubectl("delete service other");
 
-    new Manual("README.md").kubectl("Remove it").forEach(herald::kubectl);
+    new Manual("docs/upgrade.md").kubectl("Remove with kubectl").forEach(herald::kubectl);
 
     TestCluster.poll(
         "nobody to answer",
