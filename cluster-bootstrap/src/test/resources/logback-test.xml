@@ -3,7 +3,5 @@
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg %kvp%n</pattern></encoder>
   </appender>
   <logger name="io.herald" level="INFO"/>
-  <!-- The simulation would log millions of lines. -->
-  <logger name="io.herald.announcer" level="ERROR"/>
   <root level="ERROR"><appender-ref ref="CONSOLE"/></root>
 </configuration>

@@ -117,8 +117,8 @@ public final class LongLivedComponents implements AutoCloseable {
 
   static WireSettings wireSettings(Settings settings) {
     return new WireSettings(
-        settings.network().excludedInterfaces(),
-        settings.network().promiscuous(),
+        settings.interfaces().excluded(),
+        settings.interfaces().promiscuous(),
         settings.announcing().refreshInterval(),
         settings.announcing().packetsPerSecond(),
         settings.announcing().standIn());

@@ -364,11 +364,12 @@ public final class SpeakerGuardian {
                     member -> Records.write(new UnreachableMember(member.address().toString()))));
     children.spawn(MembershipRelay.create(), "membership");
     children.spawn(
-        ClusterMerge.create(settings, speaker.cluster(), speaker.keys(), speaker.control()),
+        ClusterMerge.create(
+            settings.bootstrap(), speaker.cluster(), speaker.keys(), speaker.control()),
         "cluster-merge");
     children.spawn(
         NonMemberWatch.create(
-            settings,
+            settings.bootstrap(),
             speaker.cluster(),
             message -> NodeEvents.warn(settings, EventReason.SPEAKERS_UNREACHABLE, message),
             found -> speaker.state().problems("outsiders", () -> found)),

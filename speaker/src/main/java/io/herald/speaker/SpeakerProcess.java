@@ -115,7 +115,7 @@ public final class SpeakerProcess implements SpeakerControl {
             new ClusterView(),
             new QueuePlace(System::nanoTime),
             new KnownSpeakers(),
-            new SpeakerKeys(settings),
+            new SpeakerKeys(settings.bootstrap()),
             this);
     this.metrics = new ClusterMetrics(context.metrics(), context.cluster());
     context
@@ -141,7 +141,7 @@ public final class SpeakerProcess implements SpeakerControl {
   public void run() {
     PortCheck.check(context.settings());
     context.keys().open(this::isStopping);
-    PodDiscovery.listEarly(context.settings(), context.knownSpeakers());
+    PodDiscovery.listEarly(context.settings().bootstrap(), context.knownSpeakers());
     try (var components = LongLivedComponents.open(context)) {
       StatusRegistration.register(context, components);
       var checks =
@@ -264,8 +264,8 @@ public final class SpeakerProcess implements SpeakerControl {
     var settings = context.settings();
     var setup =
         ActorSystemSetup.create(
-            BootstrapSetup.create(AkkaConfig.of(settings)),
-            new FormingSetup(settings, context.knownSpeakers()),
+            BootstrapSetup.create(settings.akkaConfig()),
+            new FormingSetup(settings.bootstrap(), context.knownSpeakers()),
             new DowningSetup(context.cluster()),
             new TrustSetup(components.heartbeat().service().trust()),
             new HandshakeRate(context.knownSpeakers()::contains, System::nanoTime),
@@ -311,13 +311,13 @@ public final class SpeakerProcess implements SpeakerControl {
     ManagementPort.open(system, context.settings().network());
     JoinQueue.enter(
         system.classicSystem(),
-        context.settings(),
+        context.settings().bootstrap(),
         context.queue(),
         () -> {
           if (seeds.isEmpty()) {
             ClusterBootstrap.get(system).start();
           } else {
-            JoinWatch.start(system.classicSystem(), context.settings(), seeds);
+            JoinWatch.start(system.classicSystem(), context.settings().bootstrap(), seeds);
             Cluster.get(system).joinSeedNodes(new ArrayList<>(seeds));
           }
         });

@@ -3,8 +3,8 @@
  *
  * <p>With each of Akka's own strategies, the survivor of two nodes can remove itself, which Herald
  * must avoid. Here an unreachable member stays a member. It is removed only so that others can join
- * or leave, because it keeps a live member marked unreachable, or because its Node was deleted
- * ({@link io.herald.allocator.observation.SpeakerWatch}). Normally only one speaker decides ({@link
+ * or leave, because it keeps a live member marked unreachable, or because its Node was deleted (the
+ * allocator's {@code SpeakerWatch}). Normally only one speaker decides ({@link
  * io.herald.bootstrap.downing.DowningRule}).
  *
  * <p>A wrong removal is safe. A removed member that is alive rejoins ({@link

@@ -2,16 +2,15 @@ package io.herald.bootstrap.forming;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.herald.allocator.allocation.MultiAddressGate;
+import io.herald.bootstrap.BootstrapSettings;
+import io.herald.bootstrap.BootstrapSettings.Discovery.Method;
 import io.herald.bootstrap.durable.FileDurableStore;
-import io.herald.bootstrap.settings.LogLevel;
-import io.herald.bootstrap.settings.Settings;
-import io.herald.bootstrap.settings.Settings.Discovery.Method;
 import io.herald.model.net.Hosts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Derives the parts of Akka's configuration that depend on Herald's settings. The fixed parts are
@@ -45,35 +44,42 @@ public final class AkkaConfig {
 
   private AkkaConfig() {}
 
-  public static Config of(Settings settings) {
+  /**
+   * Returns the values that override {@code herald-akka.conf}.
+   *
+   * @param roles the Akka cluster roles that tell other members what this speaker supports
+   * @param logLevel the value of {@code akka.loglevel}
+   */
+  public static Config of(BootstrapSettings settings, List<String> roles, String logLevel) {
     var values = new HashMap<String, Object>();
-    remote(settings, values);
+    values.put("akka.loglevel", logLevel);
+    remote(settings, roles, values);
     management(settings, values);
     discovery(settings, values);
     cluster(settings, values);
-    return ConfigFactory.parseMap(values, "herald's settings").withFallback(settings.config());
+    return ConfigFactory.parseMap(values, "herald's settings");
   }
 
-  private static void remote(Settings settings, Map<String, Object> values) {
+  private static void remote(
+      BootstrapSettings settings, List<String> roles, Map<String, Object> values) {
     var network = settings.network();
     values.put("akka.remote.artery.canonical.hostname", Hosts.inUrl(network.host()));
     values.put("akka.remote.artery.canonical.port", network.meshPort());
     values.put("akka.remote.artery.bind.hostname", Hosts.inUrl(network.bindHost()));
     values.put("akka.remote.artery.bind.port", network.meshPort());
-    values.put("akka.loglevel", logLevel(settings.log().level()));
     if (settings.encryption().isOn()) {
       // Use TLS between speakers. SpeakerTls supplies the keys, so no key store is configured.
       values.put("akka.remote.artery.transport", "tls-tcp");
-      values.put("akka.cluster.roles", List.of(ENCRYPTS, MultiAddressGate.ROLE));
+      values.put("akka.cluster.roles", Stream.concat(Stream.of(ENCRYPTS), roles.stream()).toList());
     } else {
-      values.put("akka.cluster.roles", List.of(MultiAddressGate.ROLE));
+      values.put("akka.cluster.roles", roles);
       // Limit the number of TCP connections. Without TLS, any client can keep connections open, and
       // could otherwise exhaust the heap.
       values.put("akka.io.tcp.max-channels", MAX_CONNECTIONS);
     }
   }
 
-  private static void management(Settings settings, Map<String, Object> values) {
+  private static void management(BootstrapSettings settings, Map<String, Object> values) {
     var network = settings.network();
     values.put("akka.management.http.hostname", network.host());
     values.put("akka.management.http.port", network.managementPort());
@@ -83,7 +89,7 @@ public final class AkkaConfig {
         "akka.management.cluster.bootstrap.contact-point.fallback-port", network.managementPort());
   }
 
-  private static void discovery(Settings settings, Map<String, Object> values) {
+  private static void discovery(BootstrapSettings settings, Map<String, Object> values) {
     var discovery = settings.discovery();
     var bootstrap = "akka.management.cluster.bootstrap.contact-point-discovery.";
     String method = discovery.method() == Method.LIST ? "config" : "pods";
@@ -99,7 +105,7 @@ public final class AkkaConfig {
     values.put("akka.discovery.config.services." + SYSTEM + ".endpoints", endpoints);
   }
 
-  private static void cluster(Settings settings, Map<String, Object> values) {
+  private static void cluster(BootstrapSettings settings, Map<String, Object> values) {
     values.put(
         "akka.cluster.failure-detector.acceptable-heartbeat-pause",
         settings.cluster().unreachableAfter().minus(MEAN_HEARTBEAT_DELAY));
@@ -116,15 +122,5 @@ public final class AkkaConfig {
       values.put("akka.cluster.distributed-data.durable.keys", FileDurableStore.KEYS);
       values.put("akka.cluster.distributed-data.durable.folder", folder);
     }
-  }
-
-  private static String logLevel(LogLevel level) {
-    return switch (level) {
-      case ALL, DEBUG -> "DEBUG";
-      case INFO -> "INFO";
-      case WARN -> "WARNING";
-      case ERROR -> "ERROR";
-      case NONE -> "OFF";
-    };
   }
 }

@@ -3,9 +3,9 @@ package io.herald.bootstrap.forming;
 import akka.actor.ActorSystem;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.StatusCodes;
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.keys.PeerEncryption;
-import io.herald.bootstrap.settings.Settings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -34,11 +34,11 @@ final class Compatibility {
       ": install version 0.0.2 with its own manifests on every node first, then this version"
           + " (docs/upgrade.md)";
 
-  private final Settings settings;
+  private final BootstrapSettings settings;
   private final PeerHttpClient http;
   private volatile String lastReason = "";
 
-  Compatibility(ActorSystem system, Settings settings) {
+  Compatibility(ActorSystem system, BootstrapSettings settings) {
     this.settings = settings;
     http = new PeerHttpClient(system, settings.network().managementPort(), TIMEOUT, Set.of());
   }

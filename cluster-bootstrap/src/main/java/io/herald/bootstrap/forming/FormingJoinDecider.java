@@ -14,7 +14,7 @@ import akka.management.cluster.bootstrap.KeepProbing;
 import akka.management.cluster.bootstrap.SeedNodesInformation;
 import akka.management.cluster.bootstrap.SeedNodesObservation;
 import io.herald.actors.replication.Members;
-import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.Hosts;
 import io.herald.model.threads.Threads;
@@ -56,7 +56,7 @@ public final class FormingJoinDecider implements JoinDecider {
   private final FormingRule<Address> rule;
   private final Cluster cluster;
   private final ActorSystem system;
-  private final Settings settings;
+  private final BootstrapSettings settings;
   private final Compatibility compatibility;
   private final WaitLog waitLog = new WaitLog(log, System::nanoTime);
 
@@ -69,13 +69,11 @@ public final class FormingJoinDecider implements JoinDecider {
   private long nextPortCheck = System.nanoTime();
 
   public FormingJoinDecider(ActorSystem system, ClusterBootstrapSettings bootstrap) {
-    var herald = system.settings().config().getConfig("herald.cluster");
+    this.settings = FormingSetup.of(system).settings();
     this.rule =
-        new FormingRule<>(
-            herald.getDuration("stable-margin"), herald.getDuration("missing-node-grace"));
+        new FormingRule<>(settings.cluster().stableMargin(), settings.cluster().missingNodeGrace());
     this.cluster = Cluster.get(system);
     this.system = system;
-    this.settings = FormingSetup.of(system).settings();
     this.compatibility = new Compatibility(system, settings);
   }
 

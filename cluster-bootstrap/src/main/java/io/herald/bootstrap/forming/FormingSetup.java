@@ -2,7 +2,7 @@ package io.herald.bootstrap.forming;
 
 import akka.actor.ActorSystem;
 import akka.actor.setup.Setup;
-import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.BootstrapSettings;
 
 /**
  * Passes the settings and the known speaker addresses to {@link PodDiscovery} and {@link
@@ -10,10 +10,10 @@ import io.herald.bootstrap.settings.Settings;
  * arguments.
  */
 public final class FormingSetup extends Setup {
-  private final Settings settings;
+  private final BootstrapSettings settings;
   private final KnownSpeakers knownSpeakers;
 
-  public FormingSetup(Settings settings, KnownSpeakers knownSpeakers) {
+  public FormingSetup(BootstrapSettings settings, KnownSpeakers knownSpeakers) {
     this.settings = settings;
     this.knownSpeakers = knownSpeakers;
   }
@@ -26,7 +26,7 @@ public final class FormingSetup extends Setup {
         .orElseThrow(() -> new IllegalStateException("not an actor system of a speaker"));
   }
 
-  Settings settings() {
+  BootstrapSettings settings() {
     return settings;
   }
 

@@ -6,9 +6,9 @@ import akka.discovery.Discovery;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery.Resolved;
 import akka.http.javadsl.model.HttpRequest;
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.forming.QueueRule.State;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.Hosts;
 import io.herald.model.threads.Threads;
@@ -50,13 +50,14 @@ public final class JoinQueue {
   private record Speaker(String host, int port) {}
 
   private final ActorSystem system;
-  private final Settings settings;
+  private final BootstrapSettings settings;
   private final QueuePlace place;
   private final Runnable join;
   private final boolean starved = isStarved();
   private final WaitLog waitLog = new WaitLog(log, System::nanoTime);
 
-  private JoinQueue(ActorSystem system, Settings settings, QueuePlace place, Runnable join) {
+  private JoinQueue(
+      ActorSystem system, BootstrapSettings settings, QueuePlace place, Runnable join) {
     this.join = join;
     this.system = system;
     this.settings = settings;
@@ -70,7 +71,8 @@ public final class JoinQueue {
    * <p>Call this on the thread that started the actor system, because the time that the calling
    * thread has waited for a CPU shows whether the node is overloaded.
    */
-  public static void enter(ActorSystem system, Settings settings, QueuePlace place, Runnable join) {
+  public static void enter(
+      ActorSystem system, BootstrapSettings settings, QueuePlace place, Runnable join) {
     place.enter();
     Threads.start("herald-forming", new JoinQueue(system, settings, place, join)::run);
   }

@@ -7,7 +7,7 @@ import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.herald.actors.replication.Members;
-import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.threads.Threads;
 import java.net.InetSocketAddress;
@@ -49,7 +49,7 @@ public final class JoinWatch {
 
   private volatile int closedChecks;
 
-  private JoinWatch(ActorSystem system, Settings settings, Set<Address> seeds) {
+  private JoinWatch(ActorSystem system, BootstrapSettings settings, Set<Address> seeds) {
     this.system = system;
     this.cluster = Cluster.get(system);
     this.seeds = seeds.stream().limit(MAX_CHECKED).toList();
@@ -61,7 +61,7 @@ public final class JoinWatch {
    * Starts to monitor the attempt to join through {@code seeds}, until the speaker is a full member
    * or the actor system terminates.
    */
-  public static void start(ActorSystem system, Settings settings, Set<Address> seeds) {
+  public static void start(ActorSystem system, BootstrapSettings settings, Set<Address> seeds) {
     new JoinWatch(system, settings, seeds).checkLater();
   }
 

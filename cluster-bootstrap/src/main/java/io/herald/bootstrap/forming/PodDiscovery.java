@@ -3,8 +3,8 @@ package io.herald.bootstrap.forming;
 import akka.actor.ExtendedActorSystem;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
-import io.herald.bootstrap.settings.Settings;
-import io.herald.bootstrap.settings.Settings.Discovery.Method;
+import io.herald.bootstrap.BootstrapSettings;
+import io.herald.bootstrap.BootstrapSettings.Discovery.Method;
 import io.herald.health.probe.TcpProbe;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.kubernetes.pods.ServiceAccountClient;
@@ -43,7 +43,7 @@ public final class PodDiscovery extends ServiceDiscovery {
 
   private static final Duration CACHE_TIME_PER_POD = Duration.ofMillis(100);
 
-  private final Settings settings;
+  private final BootstrapSettings settings;
   private final KnownSpeakers knownSpeakers;
   private final AtomicBoolean warnedEmpty = new AtomicBoolean();
   private final AtomicBoolean lookupFailing = new AtomicBoolean();
@@ -94,7 +94,7 @@ public final class PodDiscovery extends ServiceDiscovery {
    * be unchanged for {@code stable-margin} before a cluster is formed, and this lets that time pass
    * during startup.
    */
-  public static void listEarly(Settings settings, KnownSpeakers knownSpeakers) {
+  public static void listEarly(BootstrapSettings settings, KnownSpeakers knownSpeakers) {
     if (settings.discovery().method() == Method.LIST) {
       return;
     }
@@ -109,12 +109,12 @@ public final class PodDiscovery extends ServiceDiscovery {
         });
   }
 
-  private static List<String> list(Settings settings, KnownSpeakers knownSpeakers)
+  private static List<String> list(BootstrapSettings settings, KnownSpeakers knownSpeakers)
       throws IOException {
     var pods =
         new SpeakerPods(
             ServiceAccountClient.ofPod(System.getenv()),
-            settings.node().namespace(),
+            settings.namespace(),
             settings.discovery().podLabelSelector());
     PodList listed = pods.list();
     var addresses =
@@ -163,7 +163,7 @@ public final class PodDiscovery extends ServiceDiscovery {
   private void warnIfEmpty(boolean none) {
     if (warnedEmpty.getAndSet(none) != none && none) {
       log.atWarn()
-          .addKeyValue("namespace", settings.node().namespace())
+          .addKeyValue("namespace", settings.namespace())
           .addKeyValue("selector", settings.discovery().podLabelSelector())
           .log("found no speaker pods: correct herald.discovery.pod-label-selector");
     }

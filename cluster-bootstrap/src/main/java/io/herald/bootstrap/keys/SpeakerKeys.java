@@ -1,8 +1,8 @@
 package io.herald.bootstrap.keys;
 
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.health.heartbeat.MeshKey;
 import io.herald.kubernetes.pods.ApiSecret;
 import io.herald.kubernetes.pods.ServiceAccountClient;
@@ -56,7 +56,7 @@ public final class SpeakerKeys implements AutoCloseable {
    */
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(90);
 
-  private final Settings settings;
+  private final BootstrapSettings settings;
   private final Loop loop = new Loop("herald-keys", this::publishAndReread);
   private volatile @Nullable KeySource source;
   private volatile @Nullable TokenSecret tokenSecret;
@@ -64,7 +64,7 @@ public final class SpeakerKeys implements AutoCloseable {
   private volatile Runnable listener = () -> {};
   private volatile boolean readRequested;
 
-  public SpeakerKeys(Settings settings) {
+  public SpeakerKeys(BootstrapSettings settings) {
     this.settings = settings;
   }
 
@@ -116,7 +116,7 @@ public final class SpeakerKeys implements AutoCloseable {
     if (folder.isPresent() && (encryption.secret().isEmpty() || !isInPod())) {
       return folder.get();
     }
-    var namespace = settings.node().namespace();
+    var namespace = settings.namespace();
     var state = settings.cluster().stateFolder();
     try {
       var account = ServiceAccountClient.ofPod(System.getenv());

@@ -9,13 +9,13 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import io.herald.actors.replication.Members;
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.bootstrap.forming.FormingJoinDecider;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.lifecycle.SpeakerControl;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -74,7 +74,7 @@ public final class ClusterMerge {
   }
 
   public static Behavior<Command> create(
-      Settings settings, ClusterView view, SpeakerKeys keys, SpeakerControl control) {
+      BootstrapSettings settings, ClusterView view, SpeakerKeys keys, SpeakerControl control) {
     return Behaviors.setup(
         context -> {
           var client =

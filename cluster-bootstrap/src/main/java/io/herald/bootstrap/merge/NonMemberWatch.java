@@ -11,8 +11,8 @@ import akka.discovery.Discovery;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
 import akka.discovery.ServiceDiscovery.Resolved;
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.forming.AkkaConfig;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.problem.Problem;
 import io.herald.model.threads.Threads;
@@ -58,7 +58,7 @@ public final class NonMemberWatch {
   private record Probed(Map<String, BlockedPorts.OpenPorts> nonMembers) implements Command {}
 
   private final ActorContext<Command> context;
-  private final Settings settings;
+  private final BootstrapSettings settings;
   private final Consumer<String> warn;
   private final Consumer<List<Problem>> problems;
   private final BlockedPorts blocked;
@@ -70,7 +70,7 @@ public final class NonMemberWatch {
 
   private NonMemberWatch(
       ActorContext<Command> context,
-      Settings settings,
+      BootstrapSettings settings,
       ClusterView clusterView,
       Consumer<String> warn,
       Consumer<List<Problem>> problems) {
@@ -93,7 +93,7 @@ public final class NonMemberWatch {
    * @param problems receives the current list of such speakers' problems after each check
    */
   public static Behavior<Command> create(
-      Settings settings,
+      BootstrapSettings settings,
       ClusterView clusterView,
       Consumer<String> warn,
       Consumer<List<Problem>> problems) {
@@ -106,7 +106,7 @@ public final class NonMemberWatch {
   private static Behavior<Command> start(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      Settings settings,
+      BootstrapSettings settings,
       ClusterView clusterView,
       Consumer<String> warn,
       Consumer<List<Problem>> problems) {

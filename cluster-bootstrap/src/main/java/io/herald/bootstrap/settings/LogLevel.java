@@ -14,4 +14,15 @@ public enum LogLevel {
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
+
+  /** Returns the corresponding value of {@code akka.loglevel}. */
+  String inAkka() {
+    return switch (this) {
+      case ALL, DEBUG -> "DEBUG";
+      case INFO -> "INFO";
+      case WARN -> "WARNING";
+      case ERROR -> "ERROR";
+      case NONE -> "OFF";
+    };
+  }
 }

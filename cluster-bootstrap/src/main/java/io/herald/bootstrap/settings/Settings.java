@@ -1,7 +1,14 @@
 package io.herald.bootstrap.settings;
 
 import com.typesafe.config.Config;
+import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.announcer.wire.WireSettings;
+import io.herald.bootstrap.BootstrapSettings;
+import io.herald.bootstrap.BootstrapSettings.Cluster;
+import io.herald.bootstrap.BootstrapSettings.Discovery;
+import io.herald.bootstrap.BootstrapSettings.Encryption;
+import io.herald.bootstrap.BootstrapSettings.Network;
+import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
@@ -11,17 +18,20 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The validated, immutable settings of a speaker. Each nested record is one block of {@code
- * herald-settings.conf}, which explains every value.
+ * The validated, immutable settings of a speaker. {@code herald-settings.conf} explains every
+ * value. Most records are one block of that file.
  *
+ * @param updateTrial the length of the trial of an updated speaker; zero for none
  * @param config the complete configuration, including Akka's
  */
 public record Settings(
     Node node,
     Network network,
+    Interfaces interfaces,
     Metrics metrics,
     Discovery discovery,
     Cluster cluster,
+    Duration updateTrial,
     Encryption encryption,
     Kubernetes kubernetes,
     Services services,
@@ -43,20 +53,10 @@ public record Settings(
   public record Node(String name, String namespace) {}
 
   /**
-   * The addresses and ports of this speaker, and the interfaces on which it never announces.
-   *
-   * @param host the address at which other speakers reach this one; never empty
-   * @param bindHost the address to listen on; never empty
-   * @param meshPort the TCP port for Akka's remoting, and the UDP port for heartbeats
-   * @param managementPort the HTTP port
+   * The interfaces on which this speaker never announces, and whether it puts the others into
+   * promiscuous mode.
    */
-  public record Network(
-      String host,
-      String bindHost,
-      int meshPort,
-      int managementPort,
-      List<Pattern> excludedInterfaces,
-      boolean promiscuous) {}
+  public record Interfaces(List<Pattern> excluded, boolean promiscuous) {}
 
   /**
    * The settings of a second HTTP port that serves only metrics.
@@ -65,52 +65,6 @@ public record Settings(
    * @param tlsFolder the directory with the port's certificate; empty for plain HTTP
    */
   public record Metrics(int port, String tlsFolder) {}
-
-  /** How speakers find each other. */
-  public record Discovery(
-      Method method, List<ContactPoint> contactPoints, String podLabelSelector) {
-    /**
-     * Where the addresses of the speakers come from: their pods in the Kubernetes API, or a fixed
-     * list.
-     */
-    public enum Method {
-      KUBERNETES,
-      LIST;
-
-      String label() {
-        return name().toLowerCase(java.util.Locale.ROOT);
-      }
-    }
-  }
-
-  /**
-   * The timeouts for forming, joining and leaving the Akka cluster.
-   *
-   * @param stateFolder the directory in which the speaker saves the plan and its keys for a
-   *     restart; empty for none
-   */
-  public record Cluster(
-      Duration stableMargin,
-      Duration missingNodeGrace,
-      Duration unreachableAfter,
-      Duration removeAfter,
-      Duration removeSilentAfter,
-      Duration mergeAfter,
-      Duration nonMemberCheckInterval,
-      Duration leaveTimeout,
-      Duration updateTrial,
-      String stateFolder) {}
-
-  /**
-   * The name of the Secret and the path of the directory from which the speakers read their shared
-   * key. If both are empty, they do not encrypt.
-   */
-  public record Encryption(String secret, String folder) {
-
-    public boolean isOn() {
-      return !secret.isEmpty() || !folder.isEmpty();
-    }
-  }
 
   /**
    * How the speaker uses the Kubernetes API.
@@ -207,6 +161,17 @@ public record Settings(
    */
   public record Lab(boolean wireEnabled) {}
 
+  /** Returns the settings with which the speaker forms and secures the Akka cluster. */
+  public BootstrapSettings bootstrap() {
+    return new BootstrapSettings(node.namespace(), network, discovery, cluster, encryption);
+  }
+
+  /** Returns the complete configuration of the speaker's actor system. */
+  public Config akkaConfig() {
+    return AkkaConfig.of(bootstrap(), List.of(MultiAddressGate.ROLE), log.level().inAkka())
+        .withFallback(config);
+  }
+
   /**
    * Reads and validates the settings.
    *
@@ -221,11 +186,15 @@ public record Settings(
         new Settings(
             node(herald.child("node")),
             network,
+            new Interfaces(
+                herald.child("network").patterns("excluded-interfaces"),
+                herald.child("network").flag("promiscuous")),
             new Metrics(
                 herald.child("metrics").port("port", true),
                 herald.child("metrics").text("tls-folder")),
             discovery(herald.child("discovery"), network.managementPort()),
             cluster(herald.child("cluster")),
+            herald.child("cluster").duration("update-trial", Duration.ZERO, Duration.ofMinutes(4)),
             new Encryption(
                 herald.child("encryption").text("secret"),
                 herald.child("encryption").text("folder")),
@@ -287,19 +256,13 @@ public record Settings(
     }
     var host = OwnAddress.find(section);
     var bindHost = section.text("bind-host");
-    return new Network(
-        host,
-        bindHost.isEmpty() ? host : bindHost,
-        meshPort,
-        managementPort,
-        section.patterns("excluded-interfaces"),
-        section.flag("promiscuous"));
+    return new Network(host, bindHost.isEmpty() ? host : bindHost, meshPort, managementPort);
   }
 
   private static Discovery discovery(Section section, int managementPort) {
     var method =
         section.choice("method", List.of(Discovery.Method.values()), Discovery.Method::label);
-    var points = ContactPoint.parse(section, "contact-points", managementPort);
+    var points = ContactPoints.parse(section, "contact-points", managementPort);
     if (method == Discovery.Method.LIST && points.isEmpty()) {
       section.problem(
           "contact-points", "empty; list every speaker, this one included, as host or host:port");
@@ -319,7 +282,6 @@ public record Settings(
         section.duration("merge-after", Duration.ofMillis(100), minute),
         section.duration("outsider-check-interval", Duration.ofMillis(100), Duration.ofHours(1)),
         section.duration("leave-timeout", Duration.ofMillis(100), Duration.ofMinutes(5)),
-        section.duration("update-trial", Duration.ZERO, Duration.ofMinutes(4)),
         section.text("state-folder"));
   }
 

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.sun.net.httpserver.HttpServer;
-import io.herald.bootstrap.testing.Loopback;
+import io.herald.bootstrap.testing.LocalSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("actors")
 class CompatibilityTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
-
-  private final Loopback network = new Loopback();
 
   @AfterAll
   static void stop() {
@@ -38,7 +35,9 @@ class CompatibilityTest {
    * @param keys the folder with this speaker's key
    */
   private String incompatibility(int page, String keys) throws IOException {
-    InetAddress host = InetAddress.getByName(Loopback.host(1));
+    var settings = LocalSettings.withKeys(keys);
+    var network = settings.network();
+    InetAddress host = InetAddress.getByName("127.0.0.1");
     HttpServer management =
         HttpServer.create(new InetSocketAddress(host, network.managementPort()), 0);
     management.createContext(
@@ -51,9 +50,8 @@ class CompatibilityTest {
     try (ServerSocket mesh = new ServerSocket(network.meshPort(), 0, host)) {
       Thread plain = new Thread(() -> endAll(mesh));
       plain.start();
-      var settings = network.settings(Map.of("HERALD_ENCRYPTION_FOLDER", keys), 2, 1, 2);
       return new Compatibility(KIT.system().classicSystem(), settings)
-          .incompatibility(List.of(Loopback.host(3), Loopback.host(1)))
+          .incompatibility(List.of("127.0.0.3", "127.0.0.1"))
           .orElse("");
     } finally {
       management.stop(0);
@@ -91,7 +89,7 @@ class CompatibilityTest {
 
   @Test
   void incompatibility_jvmHasAnHttpProxy_asksTheSpeakerDirectly() throws IOException {
-    HttpServer proxy = HttpServer.create(new InetSocketAddress(Loopback.host(1), 0), 0);
+    HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     proxy.createContext(
         "/",
         exchange -> {

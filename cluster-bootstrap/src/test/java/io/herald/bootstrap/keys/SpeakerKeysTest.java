@@ -3,13 +3,12 @@ package io.herald.bootstrap.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.bootstrap.testing.Keys;
-import io.herald.bootstrap.testing.Loopback;
+import io.herald.bootstrap.testing.LocalSettings;
 import io.herald.health.heartbeat.MeshKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +22,7 @@ class SpeakerKeysTest {
   @Test
   void nextKeyBecomesCurrent_theHeartbeatIsNotifiedSoon(@TempDir Path folder) throws Exception {
     MeshKey next = Keyring.read(Keys.SECOND).newest().heartbeatKey();
-    var variables = Map.of("HERALD_ENCRYPTION_FOLDER", folder.toString());
-    try (var keys = new SpeakerKeys(new Loopback().settings(variables, 1, 1))) {
+    try (var keys = new SpeakerKeys(LocalSettings.withKeys(folder.toString()))) {
       var told = new CompletableFuture<List<MeshKey>>();
       keys.listen(() -> told.complete(keys.heartbeatKeys()));
       Instant made = Instant.now().plusSeconds(8).minus(Keyring.PROPAGATION);

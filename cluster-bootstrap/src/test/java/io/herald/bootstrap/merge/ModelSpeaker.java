@@ -1,6 +1,5 @@
 package io.herald.bootstrap.merge;
 
-import io.herald.allocator.Election;
 import io.herald.bootstrap.downing.DowningRule;
 import io.herald.bootstrap.downing.DowningRule.Allocator;
 import io.herald.bootstrap.downing.DowningRule.Stage;
@@ -31,6 +30,9 @@ final class ModelSpeaker {
   private static final int NON_MEMBER_CHECK = 30;
   private static final int JOIN_TIMEOUT = 20;
   private static final int LEAVE_TIMEOUT = 10;
+
+  /** The number of oldest live members that contend for the Lease in the allocator's election. */
+  private static final int LEASE_CANDIDATES = 3;
 
   final String host;
   final MemberId memberId;
@@ -254,13 +256,11 @@ final class ModelSpeaker {
 
   /** Returns whether this speaker would start an allocator if it saw none for a long time. */
   boolean wouldContend() {
-    var candidates =
-        gossip.byAge().stream()
-            .filter(one -> gossip.status(one) == Status.UP)
-            .map(one -> new Election.Candidate<>(one, !countsAsReachable(one)))
-            .toList();
-    return Election.contends(
-        memberId, candidates, new Election.Planners<>(Set.of(), Set.of()), Duration.ofHours(1));
+    return gossip.byAge().stream()
+        .filter(one -> gossip.status(one) == Status.UP)
+        .filter(this::countsAsReachable)
+        .limit(LEASE_CANDIDATES)
+        .anyMatch(memberId::equals);
   }
 
   private boolean refuses(MemberId other) {

@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.bootstrap.keys.SpeakerKeys;
-import io.herald.bootstrap.testing.Loopback;
+import io.herald.bootstrap.testing.LocalSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,9 +52,7 @@ class SummaryClientTest {
     for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
-    keys =
-        new SpeakerKeys(
-            new Loopback().settings(Map.of("HERALD_ENCRYPTION_FOLDER", folder.toString()), 1, 1));
+    keys = new SpeakerKeys(LocalSettings.withKeys(folder.toString()));
     keys.open(() -> false);
     server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
     server.start();

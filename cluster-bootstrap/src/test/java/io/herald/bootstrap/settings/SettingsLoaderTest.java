@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.herald.bootstrap.settings.Settings.Discovery.Method;
+import io.herald.bootstrap.BootstrapSettings.ContactPoint;
+import io.herald.bootstrap.BootstrapSettings.Discovery.Method;
 import io.herald.model.problem.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class SettingsLoaderTest {
 
   @Test
   void load_defaultExclusions_matchMetalLb() {
-    var patterns = load(LEAST).network().excludedInterfaces();
+    var patterns = load(LEAST).interfaces().excluded();
 
     assertThat(List.of("docker0", "veth12", "lo", "cali8", "kube-ipvs0", "cni0", "lxc_health"))
         .allMatch(name -> patterns.stream().anyMatch(pattern -> pattern.matcher(name).find()));
@@ -51,7 +52,7 @@ class SettingsLoaderTest {
 
   @Test
   void load_defaultExclusions_coverWeavesBridge() {
-    assertThat(load(LEAST).network().excludedInterfaces())
+    assertThat(load(LEAST).interfaces().excluded())
         .anyMatch(pattern -> pattern.matcher("weave").find());
   }
 

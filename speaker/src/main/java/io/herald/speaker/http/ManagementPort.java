@@ -2,7 +2,7 @@ package io.herald.speaker.http;
 
 import akka.actor.typed.ActorSystem;
 import akka.management.javadsl.AkkaManagement;
-import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.BootstrapSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -23,7 +23,7 @@ public final class ManagementPort {
    * Opens the management port, which stays open until {@code system} terminates. If only the
    * additional listener on 127.0.0.1 fails, that is logged and the speaker continues.
    */
-  public static void open(ActorSystem<?> system, Settings.Network network) {
+  public static void open(ActorSystem<?> system, BootstrapSettings.Network network) {
     var http = new HttpPort(system, AkkaManagement.get(system).getRoutes(), Optional.empty());
     int port = network.managementPort();
     http.listen(network.bindHost(), port).toCompletableFuture().join();

@@ -2,10 +2,10 @@ package io.herald.speaker.http;
 
 import akka.actor.ActorSystem;
 import akka.actor.setup.Setup;
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.bootstrap.settings.Settings;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /**
@@ -13,7 +13,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
  * reflection and passes them only the actor system, so they fetch this object from its settings.
  */
 public final class RoutesSetup extends Setup {
-  private final Settings.Network network;
+  private final BootstrapSettings.Network network;
   private final StateRegistry state;
   private final PrometheusRegistry metrics;
   private final ClusterView cluster;
@@ -21,7 +21,7 @@ public final class RoutesSetup extends Setup {
   private final SpeakerKeys keys;
 
   public RoutesSetup(
-      Settings.Network network,
+      BootstrapSettings.Network network,
       StateRegistry state,
       PrometheusRegistry metrics,
       ClusterView cluster,
@@ -43,7 +43,7 @@ public final class RoutesSetup extends Setup {
         .orElseThrow(() -> new IllegalStateException("not an actor system of a speaker"));
   }
 
-  public Settings.Network network() {
+  public BootstrapSettings.Network network() {
     return network;
   }
 

@@ -4,11 +4,11 @@ import akka.actor.ActorSystem;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.RawHeader;
 import com.google.gson.JsonObject;
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
@@ -80,7 +80,7 @@ final class Overview {
   private static final String SILENT = "it does not answer";
 
   private final PeerHttpClient http;
-  private final Settings.Network network;
+  private final BootstrapSettings.Network network;
   private final ClusterView cluster;
   private final StateRegistry registry;
   private final SpeakerKeys keys;
@@ -89,7 +89,7 @@ final class Overview {
 
   Overview(
       ActorSystem system,
-      Settings.Network network,
+      BootstrapSettings.Network network,
       ClusterView cluster,
       StateRegistry registry,
       SpeakerKeys keys) {

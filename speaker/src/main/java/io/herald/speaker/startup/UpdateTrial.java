@@ -1,5 +1,6 @@
 package io.herald.speaker.startup;
 
+import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.pods.PodList.Pod;
@@ -83,8 +84,9 @@ public final class UpdateTrial {
       ClusterView cluster,
       TrialChecks checks,
       TrialReplica replica) {
-    Duration length = settings.cluster().updateTrial();
-    if (length.isZero() || settings.discovery().method() == Settings.Discovery.Method.LIST) {
+    Duration length = settings.updateTrial();
+    if (length.isZero()
+        || settings.discovery().method() == BootstrapSettings.Discovery.Method.LIST) {
       return;
     }
     Threads.start(

@@ -137,7 +137,7 @@ class DowningTest {
   }
 
   private void join(int number, Config more) {
-    var config = more.withFallback(AkkaConfig.of(network.settings(number, 1, 2, 3)));
+    var config = more.withFallback(network.settings(number, 1, 2, 3).akkaConfig());
     var node = ActorSystem.create(Behaviors.empty(), AkkaConfig.SYSTEM, config);
     nodes.put(number, node);
     Cluster.get(node).join(nodes.values().iterator().next().address());

@@ -125,7 +125,7 @@ class StuckClusterTest {
   private ActorSystem<?> startOther(int number, String more) {
     var config =
         ConfigFactory.parseString(more)
-            .withFallback(AkkaConfig.of(network.settings(NEVER_REMOVES, number, number)));
+            .withFallback(network.settings(NEVER_REMOVES, number, number).akkaConfig());
     var system = ActorSystem.create(Behaviors.empty(), AkkaConfig.SYSTEM, config);
     others.add(system);
     return system;

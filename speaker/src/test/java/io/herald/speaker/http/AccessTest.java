@@ -30,7 +30,7 @@ class AccessTest {
     }
     var settings =
         new Loopback().settings(Map.of("HERALD_ENCRYPTION_FOLDER", folder.toString()), 1, 1);
-    try (var keys = new SpeakerKeys(settings)) {
+    try (var keys = new SpeakerKeys(settings.bootstrap())) {
       keys.open(() -> false);
       var access = new Access(keys);
 
@@ -48,7 +48,7 @@ class AccessTest {
 
   @Test
   void isAllowed_withoutKeys_allowsEveryClient() throws Exception {
-    var access = new Access(new SpeakerKeys(new Loopback().settings(1, 1)));
+    var access = new Access(new SpeakerKeys(new Loopback().settings(1, 1).bootstrap()));
 
     assertThat(access.isAllowed(from("192.168.1.99"))).isTrue();
   }

@@ -1,16 +1,16 @@
 package io.herald.bootstrap.settings;
 
+import io.herald.bootstrap.BootstrapSettings.ContactPoint;
 import io.herald.model.net.Hosts;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The address of a speaker's management port, from the setting {@code contact-points}. The host is
- * a name, or an IP address without brackets.
- */
-public record ContactPoint(String host, int port) {
+/** Parses the setting {@code contact-points}. */
+final class ContactPoints {
+
+  private ContactPoints() {}
 
   /**
    * Parses the list setting {@code name}, whose entries are {@code host}, {@code host:port}, {@code
@@ -25,7 +25,7 @@ public record ContactPoint(String host, int port) {
         .toList();
   }
 
-  static Optional<ContactPoint> parse(String text, int defaultPort) {
+  private static Optional<ContactPoint> parse(String text, int defaultPort) {
     boolean bareIpv6 = !text.startsWith("[") && text.indexOf(':') != text.lastIndexOf(':');
     try {
       var uri = new URI("contact://" + (bareIpv6 ? "[" + text + "]" : text)).parseServerAuthority();
