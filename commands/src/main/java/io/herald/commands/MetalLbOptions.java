@@ -1,6 +1,6 @@
 package io.herald.commands;
 
-import io.herald.bootstrap.settings.MetalLbVariables;
+import io.herald.speaker.settings.MetalLbVariables;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.herald.commands;
 
-import io.herald.bootstrap.settings.SettingsReference;
 import io.herald.commands.cli.Subcommand;
+import io.herald.speaker.settings.SettingsReference;
 import picocli.CommandLine.Command;
 
 /** {@code herald settings}: prints the reference of all settings. */

@@ -2,8 +2,8 @@ package io.herald.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.settings.SettingsLoader;
-import io.herald.bootstrap.settings.SettingsReference;
+import io.herald.speaker.settings.SettingsLoader;
+import io.herald.speaker.settings.SettingsReference;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

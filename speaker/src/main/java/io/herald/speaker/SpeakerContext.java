@@ -5,8 +5,8 @@ import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.lifecycle.SpeakerControl;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.speaker.http.StateRegistry;
+import io.herald.speaker.settings.Settings;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /**

@@ -2,7 +2,7 @@ package io.herald.speaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.testing.Loopback;
+import io.herald.speaker.testing.Loopback;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,7 @@ import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.replication.MeshSecret;
-import io.herald.bootstrap.testing.Loopback;
+import io.herald.speaker.testing.Loopback;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -13,7 +13,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
-import io.herald.bootstrap.testing.Loopback;
+import io.herald.speaker.testing.Loopback;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.herald.speaker;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import io.herald.bootstrap.settings.Settings;
+import io.herald.speaker.settings.Settings;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

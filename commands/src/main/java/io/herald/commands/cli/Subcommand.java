@@ -1,7 +1,7 @@
 package io.herald.commands.cli;
 
-import io.herald.bootstrap.settings.LogLevel;
 import io.herald.speaker.logs.Logs;
+import io.herald.speaker.settings.LogLevel;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

@@ -1,13 +1,13 @@
 package io.herald.commands.doctor;
 
 import com.google.gson.JsonObject;
-import io.herald.bootstrap.settings.MetalLbVariables;
-import io.herald.bootstrap.settings.SettingsException;
-import io.herald.bootstrap.settings.SettingsLoader;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
+import io.herald.speaker.settings.MetalLbVariables;
+import io.herald.speaker.settings.SettingsException;
+import io.herald.speaker.settings.SettingsLoader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

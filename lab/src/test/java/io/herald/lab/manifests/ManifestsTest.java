@@ -319,7 +319,7 @@ final class ManifestsTest {
     // can take 100 s.
     var leaveTimeout =
         ConfigFactory.parseFile(
-                Checkout.file("cluster-bootstrap/src/main/resources/herald-settings.conf").toFile())
+                Checkout.file("speaker/src/main/resources/herald-settings.conf").toFile())
             .getDuration("herald.cluster.leave-timeout");
     assertThat(leaveTimeout.toSeconds())
         .isGreaterThanOrEqualTo(160)

@@ -3,11 +3,11 @@ package io.herald.lab.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.bootstrap.settings.SettingsLoader;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.ApiServerOptions;
 import io.herald.model.testing.FreePorts;
 import io.herald.speaker.SpeakerProcess;
+import io.herald.speaker.settings.SettingsLoader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,12 +1,12 @@
 package io.herald.speaker.events;
 
-import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.KubernetesConnection;
 import io.herald.model.api.Event;
 import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.allocation.AllocatorWiring;
+import io.herald.speaker.settings.Settings;
 
 /** Publishes Kubernetes events on the Node object of this speaker's node. */
 public final class NodeEvents {

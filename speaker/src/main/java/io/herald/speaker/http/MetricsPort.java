@@ -2,7 +2,7 @@ package io.herald.speaker.http;
 
 import akka.actor.typed.ActorSystem;
 import io.herald.bootstrap.keys.ServerCertificate;
-import io.herald.bootstrap.settings.Settings;
+import io.herald.speaker.settings.Settings;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
-import io.herald.bootstrap.settings.LogLevel;
+import io.herald.speaker.settings.LogLevel;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
 

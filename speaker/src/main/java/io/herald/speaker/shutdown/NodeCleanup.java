@@ -2,10 +2,10 @@ package io.herald.speaker.shutdown;
 
 import akka.Done;
 import io.herald.bgp.node.NodeBgp;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.NodeRules;
 import io.herald.kubernetes.pods.StopReason;
 import io.herald.model.threads.Threads;
+import io.herald.speaker.settings.Settings;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

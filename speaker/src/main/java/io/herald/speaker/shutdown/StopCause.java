@@ -1,11 +1,11 @@
 package io.herald.speaker.shutdown;
 
 import akka.Done;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerDaemonSet;
 import io.herald.kubernetes.pods.StopReason;
 import io.herald.model.threads.Threads;
+import io.herald.speaker.settings.Settings;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

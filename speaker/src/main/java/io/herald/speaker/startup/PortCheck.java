@@ -2,7 +2,7 @@ package io.herald.speaker.startup;
 
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
-import io.herald.bootstrap.settings.Settings;
+import io.herald.speaker.settings.Settings;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -2,7 +2,6 @@ package io.herald.speaker.startup;
 
 import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.kubernetes.pods.ServiceAccountClient;
@@ -12,6 +11,7 @@ import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.http.StateRegistry;
+import io.herald.speaker.settings.Settings;
 import io.herald.speaker.startup.TrialRecord.Parts;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.herald.speaker.allocation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.bootstrap.testing.Loopback;
 import io.herald.speaker.SpeakerThread;
+import io.herald.speaker.testing.Loopback;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;

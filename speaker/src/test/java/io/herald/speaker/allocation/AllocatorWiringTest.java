@@ -2,9 +2,9 @@ package io.herald.speaker.allocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.settings.Settings;
-import io.herald.bootstrap.settings.SettingsLoader;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
+import io.herald.speaker.settings.Settings;
+import io.herald.speaker.settings.SettingsLoader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

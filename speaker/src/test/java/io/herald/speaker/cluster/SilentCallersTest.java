@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.herald.bootstrap.keys.KeyGenerator;
-import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.testing.FreePorts;
 import io.herald.model.testing.TestProcess;
 import io.herald.speaker.SpeakerThread;
+import io.herald.speaker.testing.Loopback;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -9,7 +9,7 @@ import akka.http.javadsl.model.headers.RawHeader;
 import io.herald.bootstrap.keys.KeyGenerator;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
-import io.herald.bootstrap.testing.Loopback;
+import io.herald.speaker.testing.Loopback;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonPrimitive;
-import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.state.StateSection;
 import io.herald.speaker.SpeakerThread;
+import io.herald.speaker.testing.Loopback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.io.IOException;
 import java.net.InetAddress;

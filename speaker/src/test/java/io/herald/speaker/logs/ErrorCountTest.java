@@ -2,7 +2,7 @@ package io.herald.speaker.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.settings.LogLevel;
+import io.herald.speaker.settings.LogLevel;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 

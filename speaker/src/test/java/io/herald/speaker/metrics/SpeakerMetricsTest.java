@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.replication.PlanReplica;
-import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -14,6 +13,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.speaker.SpeakerThread;
+import io.herald.speaker.testing.Loopback;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

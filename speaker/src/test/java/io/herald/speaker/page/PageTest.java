@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
-import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.state.StateSection;
 import io.herald.speaker.SpeakerThread;
 import io.herald.speaker.http.StateRegistry;
+import io.herald.speaker.testing.Loopback;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

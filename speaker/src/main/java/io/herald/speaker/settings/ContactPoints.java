@@ -1,4 +1,4 @@
-package io.herald.bootstrap.settings;
+package io.herald.speaker.settings;
 
 import io.herald.bootstrap.BootstrapSettings.ContactPoint;
 import io.herald.model.net.Hosts;

@@ -1,4 +1,4 @@
-package io.herald.bootstrap.settings;
+package io.herald.speaker.settings;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;

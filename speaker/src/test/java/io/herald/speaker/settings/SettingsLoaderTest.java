@@ -1,4 +1,4 @@
-package io.herald.bootstrap.settings;
+package io.herald.speaker.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;

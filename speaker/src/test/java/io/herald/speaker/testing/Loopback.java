@@ -1,8 +1,8 @@
-package io.herald.bootstrap.testing;
+package io.herald.speaker.testing;
 
-import io.herald.bootstrap.settings.Settings;
-import io.herald.bootstrap.settings.SettingsLoader;
 import io.herald.model.testing.FreePorts;
+import io.herald.speaker.settings.Settings;
+import io.herald.speaker.settings.SettingsLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.herald.bootstrap.settings;
+package io.herald.speaker.settings;
 
 import java.util.List;
 
