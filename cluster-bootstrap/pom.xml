@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>herald-cluster-bootstrap</artifactId>
-  <description>Forms, secures and repairs the speakers' Akka cluster, and reads the settings that it starts with.</description>
+  <description>Forms, secures and repairs the speakers' Akka cluster.</description>
 
   <dependencies>
     <dependency>
@@ -24,14 +24,6 @@
     <dependency>
       <groupId>io.herald</groupId>
       <artifactId>herald-health</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.herald</groupId>
-      <artifactId>herald-allocator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.herald</groupId>
-      <artifactId>herald-announcer</artifactId>
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>

@@ -88,15 +88,7 @@ final class ModuleRules {
           .whereLayer("kubernetes")
           .mayOnlyAccessLayers("model", "configuration")
           .whereLayer("cluster-bootstrap")
-          .mayOnlyAccessLayers(
-              "model",
-              "actors",
-              "configuration",
-              "dynamic-pools",
-              "allocator",
-              "health",
-              "announcer",
-              "kubernetes")
+          .mayOnlyAccessLayers("model", "actors", "dynamic-pools", "health", "kubernetes")
           .whereLayer("speaker")
           .mayOnlyBeAccessedByLayers("commands", "lab")
           .whereLayer("commands")
