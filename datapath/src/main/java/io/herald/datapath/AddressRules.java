@@ -293,7 +293,7 @@ public final class AddressRules implements AutoCloseable {
   private VirtualMacStatus syncMacs(List<NodeRulesAddress> current, SpeakerReport own)
       throws InterruptedException {
     if (!options.virtualMacs()) {
-      return new VirtualMacStatus("herald.spread.virtual-macs is off", Map.of(), Map.of());
+      return new VirtualMacStatus("herald.virtual-macs.enabled is off", Map.of(), Map.of());
     }
     Set<IpAddress> wanted =
         current.stream()

@@ -267,7 +267,7 @@ class InstallIT {
             "no problems found",
             "not checked: kube-proxy's mode",
             "port security",
-            "HERALD_SPREAD_VIRTUAL_MAC_POOLS");
+            "HERALD_VIRTUAL_MACS_POOLS");
     assertThat(kubectl("get namespaces,crds -o name")).doesNotContain("herald", "metallb");
   }
 

@@ -187,6 +187,7 @@ class SilentPodsIT extends TrafficFixture {
   @Order(5)
   void skipDeadPodsIsOff_nothingIsSkipped() {
     installAsTheReadmeSays();
+    // This is the former name of HERALD_NODE_RULES_SKIP_DEAD_PODS, which must keep working.
     set("HERALD_SPREAD_SKIP_DEAD_PODS=false");
     settle();
     var repair = Fault.BROKEN_TUNNEL.inject(cluster, c);

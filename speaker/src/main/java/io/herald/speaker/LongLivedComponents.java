@@ -176,20 +176,20 @@ public final class LongLivedComponents implements AutoCloseable {
       return;
     }
     String node = settings.node().name();
-    var spread = settings.spread();
-    var silentNodeTimeout = settings.nodeRules().silentNodeTimeout();
+    var features = settings.nodeRules();
+    var silentNodeTimeout = features.silentNodeTimeout();
     var options =
         new AddressRules.Options(
-            spread.skipDeadPods(),
-            spread.answerPing(),
-            spread.enabled() && spread.virtualMacs(),
+            features.skipDeadPods(),
+            features.answerPing(),
+            settings.spread().enabled() && settings.virtualMacs().enabled(),
             silentNodeTimeout);
     SynSender syns = new RawSyns()::send;
     var silentPods =
         closeOnExit(
             new SilentPodDetector(
                 node,
-                spread.skipDeadPods(),
+                features.skipDeadPods(),
                 Nft.INSTALLED,
                 syns,
                 new SilentPodEvents(
@@ -207,7 +207,7 @@ public final class LongLivedComponents implements AutoCloseable {
                 new GatewayNetwork(packets),
                 new PodRules(
                     node,
-                    spread.skipDeadPods(),
+                    features.skipDeadPods(),
                     silentNodeTimeout,
                     Nft.INSTALLED,
                     silentPods,

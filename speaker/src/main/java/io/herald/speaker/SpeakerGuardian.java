@@ -318,7 +318,7 @@ public final class SpeakerGuardian {
   private Behavior<DeadNodeCommand> deadNodes(ActorRef<NodeFailureDetector.Command> health) {
     boolean marks =
         settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints();
-    boolean skips = settings.nodeRules().enabled() && settings.spread().skipDeadPods();
+    boolean skips = settings.nodeRules().enabled() && settings.nodeRules().skipDeadPods();
     return DeadNodes.create(
         new DeadNodes.Setup(
             node,

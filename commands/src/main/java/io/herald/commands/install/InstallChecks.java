@@ -79,7 +79,7 @@ final class InstallChecks {
     if (features.spread()) {
       findings.warning(
           "once any Service has the annotation herald.io/virtual-mac, every node sends from a second MAC address, which can"
-              + " trip a switch's port security; HERALD_SPREAD_VIRTUAL_MAC_POOLS or HERALD_SPREAD_VIRTUAL_MACS restricts it (docs/failover.md)");
+              + " trip a switch's port security; HERALD_VIRTUAL_MACS_POOLS or HERALD_VIRTUAL_MACS_ENABLED restricts it (docs/failover.md)");
     }
     if (facts.nodes().stream()
         .anyMatch(node -> node.at("spec").text("providerID").startsWith("kind://"))) {

@@ -123,7 +123,7 @@ public final class VirtualMacRequests {
           refusal(
               "PoolNotAllowed",
               address
-                  + " is in none of the pools that the speakers' setting herald.spread.virtual-mac-pools names; use an address from one of them, or have an administrator add this pool"));
+                  + " is in none of the pools that the speakers' setting herald.virtual-macs.pools names; use an address from one of them, or have an administrator add this pool"));
     }
     if (!holders.of(address).isEmpty()) {
       return Optional.of(

@@ -266,8 +266,8 @@ class NodeRulesAddressTableTest {
   @ParameterizedTest
   @CsvSource({
     "lan, 1, Verifying, probes",
-    "other, 0, PoolNotAllowed, herald.spread.virtual-mac-pools",
-    "missing, 0, PoolNotAllowed, herald.spread.virtual-mac-pools"
+    "other, 0, PoolNotAllowed, herald.virtual-macs.pools",
+    "missing, 0, PoolNotAllowed, herald.virtual-macs.pools"
   })
   void virtualMac_isGrantedOnlyInTheAllowedPools(
       String pool, int granted, String reason, String text) {

@@ -120,7 +120,7 @@ public final class AllocatorWiring {
         new SpreadSettings(
             settings.spread().enabled(),
             Set.copyOf(settings.spread().pools()),
-            Set.copyOf(settings.spread().virtualMacPools()),
+            Set.copyOf(settings.virtualMacs().pools()),
             settings.nodeRules().silentNodeTimeout()));
   }
 

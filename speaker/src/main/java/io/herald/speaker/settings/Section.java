@@ -2,8 +2,10 @@ package io.herald.speaker.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValue;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -13,15 +15,18 @@ import java.util.regex.PatternSyntaxException;
  * Reads typed values from one block of settings, such as {@code herald.network}. An invalid value
  * is recorded in {@code problems} and replaced with a harmless one instead of throwing, so that a
  * single start reports every error.
+ *
+ * @param formerKeys the former key to read in place of a current key
  */
-record Section(Config config, String path, List<String> problems) {
+record Section(Config config, Map<String, String> formerKeys, String path, List<String> problems) {
 
   Section child(String name) {
-    return new Section(config, path + "." + name, problems);
+    return new Section(config, formerKeys, path + "." + name, problems);
   }
 
   String key(String name) {
-    return path + "." + name;
+    String key = path + "." + name;
+    return formerKeys.getOrDefault(key, key);
   }
 
   void problem(String name, String fault) {
@@ -59,7 +64,11 @@ record Section(Config config, String path, List<String> problems) {
   }
 
   boolean isDefault(String name) {
-    return config.getValue(key(name)).origin().resource() != null;
+    return isDefault(config.getValue(key(name)));
+  }
+
+  static boolean isDefault(ConfigValue value) {
+    return value.origin().resource() != null;
   }
 
   Duration duration(String name, Duration min, Duration max) {

@@ -2,8 +2,11 @@ package io.herald.speaker.settings;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
 import io.herald.configuration.Spelling;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,10 +21,26 @@ final class SettingKeys {
    */
   static final SortedMap<String, ConfigValue> ALL = read();
 
+  /** Maps the key of each renamed setting to its former key, which every source still accepts. */
+  static final Map<String, String> FORMER =
+      Map.of(
+          "herald.node-rules.skip-dead-pods", "herald.spread.skip-dead-pods",
+          "herald.node-rules.answer-ping", "herald.spread.answer-ping",
+          "herald.virtual-macs.enabled", "herald.spread.virtual-macs",
+          "herald.virtual-macs.pools", "herald.spread.virtual-mac-pools");
+
+  /** Maps every key that a user may write, current or former, to the setting's current key. */
+  static final SortedMap<String, String> ACCEPTED = accepted();
+
   private SettingKeys() {}
 
   static boolean contains(String path) {
-    return ALL.containsKey(path);
+    return ACCEPTED.containsKey(path);
+  }
+
+  /** Returns whether a key belongs to a setting whose value is a list. */
+  static boolean isList(String path) {
+    return contains(path) && defaultValue(path).valueType() == ConfigValueType.LIST;
   }
 
   /**
@@ -34,11 +53,23 @@ final class SettingKeys {
 
   /** Returns whether a setting is a duration, which its default value shows by a unit. */
   static boolean isDuration(String path) {
-    return String.valueOf(ALL.get(path).unwrapped()).matches("\\d+(ms|s|m|h)");
+    return String.valueOf(defaultValue(path).unwrapped()).matches("\\d+(ms|s|m|h)");
   }
 
+  /** Returns the current key of the setting whose current or former key is the most similar. */
   static String nearest(String path) {
-    return Spelling.nearest(path, ALL.keySet());
+    return Objects.requireNonNull(ACCEPTED.get(Spelling.nearest(path, ACCEPTED.keySet())));
+  }
+
+  private static ConfigValue defaultValue(String path) {
+    return Objects.requireNonNull(ALL.get(ACCEPTED.get(path)));
+  }
+
+  private static SortedMap<String, String> accepted() {
+    var keys = new TreeMap<String, String>();
+    ALL.keySet().forEach(key -> keys.put(key, key));
+    FORMER.forEach((key, former) -> keys.put(former, key));
+    return keys;
   }
 
   private static SortedMap<String, ConfigValue> read() {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -40,6 +41,7 @@ public record Settings(
     Bgp bgp,
     NodeRules nodeRules,
     Spread spread,
+    VirtualMacs virtualMacs,
     Allocator allocator,
     Log log,
     Lab lab,
@@ -125,25 +127,30 @@ public record Settings(
    *     kept before they are reset
    * @param moveOnCordon whether a cordoned node hands its addresses over
    * @param assumeKubeProxy whether kube-proxy forwards the Services although the nodes run Cilium
-   */
-  public record NodeRules(
-      boolean enabled, Duration silentNodeTimeout, boolean moveOnCordon, boolean assumeKubeProxy) {}
-
-  /**
-   * The settings for spreading and for the other optional features of the node rules.
-   *
-   * @param pools the pools whose addresses may be spread; empty for all
    * @param skipDeadPods whether the node rules keep clients away from the pods of dead nodes
    * @param answerPing whether the node rules answer ping for announced addresses
-   * @param virtualMacPools the pools whose addresses may have a virtual MAC address; empty for all
    */
-  public record Spread(
+  public record NodeRules(
       boolean enabled,
-      List<String> pools,
+      Duration silentNodeTimeout,
+      boolean moveOnCordon,
+      boolean assumeKubeProxy,
       boolean skipDeadPods,
-      boolean answerPing,
-      boolean virtualMacs,
-      List<String> virtualMacPools) {}
+      boolean answerPing) {}
+
+  /**
+   * The settings for spreading an address over several nodes.
+   *
+   * @param pools the pools whose addresses may be spread; empty for all
+   */
+  public record Spread(boolean enabled, List<String> pools) {}
+
+  /**
+   * The settings for virtual MAC addresses, which apply only if spreading is enabled.
+   *
+   * @param pools the pools whose addresses may have a virtual MAC address; empty for all
+   */
+  public record VirtualMacs(boolean enabled, List<String> pools) {}
 
   /** The name and the timing of the Lease that an allocator must hold to assign addresses. */
   public record Allocator(
@@ -175,11 +182,12 @@ public record Settings(
   /**
    * Reads and validates the settings.
    *
+   * @param formerKeys the former key to read in place of a current key
    * @throws SettingsException if any setting is invalid; it names all of them
    */
-  static Settings from(Config config) {
+  static Settings from(Config config, Map<String, String> formerKeys) {
     var problems = new ArrayList<String>();
-    var herald = new Section(config, "herald", problems);
+    var herald = new Section(config, formerKeys, "herald", problems);
     var network = network(herald.child("network"));
     boolean spreads = herald.child("spread").flag("enabled");
     var settings =
@@ -209,14 +217,13 @@ public record Settings(
                     .child("node-rules")
                     .duration("silent-node-timeout", Duration.ZERO, Duration.ofMinutes(1)),
                 herald.child("node-rules").flag("move-on-cordon"),
-                herald.child("node-rules").flag("assume-kube-proxy")),
-            new Spread(
-                spreads,
-                herald.child("spread").texts("pools"),
-                herald.child("spread").flag("skip-dead-pods"),
-                herald.child("spread").flag("answer-ping"),
-                herald.child("spread").flag("virtual-macs"),
-                herald.child("spread").texts("virtual-mac-pools")),
+                herald.child("node-rules").flag("assume-kube-proxy"),
+                herald.child("node-rules").flag("skip-dead-pods"),
+                herald.child("node-rules").flag("answer-ping")),
+            new Spread(spreads, herald.child("spread").texts("pools")),
+            new VirtualMacs(
+                herald.child("virtual-macs").flag("enabled"),
+                herald.child("virtual-macs").texts("pools")),
             allocator(herald.child("allocator")),
             new Log(
                 herald.child("log").choice("level", List.of(LogLevel.values()), LogLevel::label)),

@@ -4,13 +4,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import com.typesafe.config.ConfigValueType;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 /**
  * Loads the settings from their sources. In order of precedence, these are the command line,
  * Herald's environment variables, MetalLB's environment variables, a HOCON file, and the defaults.
+ * A source may use the former key of a renamed setting. If it has both keys, the current one wins.
  */
 public final class SettingsLoader {
   /**
@@ -87,10 +88,32 @@ public final class SettingsLoader {
             .withFallback(fromFile());
     rejectUnknownKeys(user);
     try {
-      return Settings.from(user.withFallback(reference()).resolve());
+      var config = user.withFallback(reference()).resolve();
+      return Settings.from(config, formerKeysInUse(config));
     } catch (ConfigException e) {
       throw new SettingsException(List.of(String.valueOf(e.getMessage())));
     }
+  }
+
+  /**
+   * Returns the entries of {@link SettingKeys#FORMER} whose former key has the effective value. The
+   * value is read from that key, so that an error names the key that the user wrote.
+   */
+  private Map<String, String> formerKeysInUse(Config config) {
+    var inUse = new HashMap<>(SettingKeys.FORMER);
+    inUse.entrySet().removeIf(entry -> !formerKeyWins(config, entry.getKey(), entry.getValue()));
+    return inUse;
+  }
+
+  private boolean formerKeyWins(Config config, String key, String former) {
+    for (var source : List.of(commandLine, fromVariables())) {
+      if (source.containsKey(key) || source.containsKey(former)) {
+        return !source.containsKey(key);
+      }
+    }
+    // The file's keys are looked up in the resolved configuration, because a key with an optional
+    // substitution may turn out to have no value.
+    return config.hasPathOrNull(former) && Section.isDefault(config.getValue(key));
   }
 
   /**
@@ -137,9 +160,9 @@ public final class SettingsLoader {
         .toList();
   }
 
-  /** Returns the names of the environment variables of all settings. */
+  /** Returns the names of the environment variables of all settings, including former names. */
   public static List<String> variables() {
-    return SettingKeys.ALL.keySet().stream().map(SettingKeys::variable).toList();
+    return SettingKeys.ACCEPTED.keySet().stream().map(SettingKeys::variable).toList();
   }
 
   private static String nearestVariable(String name) {
@@ -155,8 +178,7 @@ public final class SettingsLoader {
   private Config layer(Map<String, String> values, String origin) {
     var config = ConfigFactory.empty();
     for (var entry : values.entrySet()) {
-      var known = SettingKeys.ALL.get(entry.getKey());
-      boolean list = known != null && known.valueType() == ConfigValueType.LIST;
+      boolean list = SettingKeys.isList(entry.getKey());
       Object value = list ? elements(entry.getValue()) : entry.getValue();
       config = config.withValue(entry.getKey(), ConfigValueFactory.fromAnyRef(value, origin));
     }
@@ -169,7 +191,7 @@ public final class SettingsLoader {
 
   private Map<String, String> fromVariables() {
     var values = new LinkedHashMap<String, String>();
-    for (var key : SettingKeys.ALL.keySet()) {
+    for (var key : SettingKeys.ACCEPTED.keySet()) {
       var value = environment.get(SettingKeys.variable(key));
       if (value != null && !SERVICE_LINK_VALUE.matcher(value).matches()) {
         values.put(key, value);

@@ -28,6 +28,9 @@ public final class SettingsReference {
 
       Durations need a unit, such as `50ms` or `5s`. An unknown key in the file is an error, except under
       `akka`. `kubectl herald doctor` reports unknown and ineffective variables.
+
+      A renamed setting still accepts its former name. If one source has both names, the new name wins.
+      Speakers of 0.7.0 and earlier know only the former names.
       """;
 
   private static final String ADVANCED = "advanced";
@@ -69,10 +72,19 @@ public final class SettingsReference {
           code(path) + "<br>" + code(SettingKeys.variable(path)),
           code(value.render(ConfigRenderOptions.concise())),
           comments(value).stream()
-              .filter(line -> !line.equals(ADVANCED))
-              .collect(Collectors.joining(" "))
+                  .filter(line -> !line.equals(ADVANCED))
+                  .collect(Collectors.joining(" "))
+              + formerName(path)
         };
     page.append("| ").append(String.join(" | ", cells)).append(" |\n");
+  }
+
+  private static String formerName(String path) {
+    String former = SettingKeys.FORMER.get(path);
+    return former == null
+        ? ""
+        : " The former name is %s (%s)."
+            .formatted(code(former), code(SettingKeys.variable(former)));
   }
 
   private static String code(String text) {
