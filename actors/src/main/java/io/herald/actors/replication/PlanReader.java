@@ -6,7 +6,6 @@ import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
-import io.herald.model.plan.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
 import java.time.Duration;
 import java.util.List;

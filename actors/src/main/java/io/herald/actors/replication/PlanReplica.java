@@ -9,7 +9,6 @@ import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
-import io.herald.model.plan.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

@@ -6,7 +6,7 @@ import io.herald.actors.serialization.proto.NodeFailure;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
-import io.herald.model.plan.PlanAssembly;
+import io.herald.actors.replication.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;

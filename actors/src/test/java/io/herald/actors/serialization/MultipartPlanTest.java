@@ -8,7 +8,7 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
-import io.herald.model.plan.PlanAssembly;
+import io.herald.actors.replication.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.FrameSize;

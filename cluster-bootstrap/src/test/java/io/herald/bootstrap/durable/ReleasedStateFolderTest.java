@@ -20,7 +20,7 @@ import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
-import io.herald.model.plan.PlanAssembly;
+import io.herald.actors.replication.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.spread.Backend;
 import io.herald.model.testing.ReleasedFiles;

@@ -55,7 +55,7 @@ public record MultipartPlan(Head head, List<Part> parts) {
      * Returns a copy of this part whose assignments are {@linkplain Assignment#shared interned},
      * which saves memory.
      */
-    Part shared() {
+    public Part shared() {
       return new Part(version, count, assignments.stream().map(Assignment::shared).toList());
     }
   }

@@ -1,5 +1,6 @@
 package io.herald.speaker.startup;
 
+import io.herald.actors.replication.RetriedRead;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -105,7 +106,7 @@ public final class ReplicaStartup {
     ActorRef<Command> self = context.getSelf();
     ActorSystem<?> system = context.getSystem();
     context.spawn(
-        MajorityRead.create(
+        RetriedRead.create(
             timeout -> readFirstPlan(system, timeout),
             plan -> self.tell(new PlanRead(plan.version()))),
         "first-plan");
@@ -130,7 +131,7 @@ public final class ReplicaStartup {
             secret -> receivers.health().tell(new NodeFailureDetector.SecretChanged(secret))),
         "secret");
     context.spawn(
-        MajorityRead.create(this::readSecret, secret -> receivers.readiness().markSecretKnown()),
+        RetriedRead.create(this::readSecret, secret -> receivers.readiness().markSecretKnown()),
         "first-secret");
   }
 

@@ -1,10 +1,9 @@
-package io.herald.speaker.startup;
+package io.herald.actors.replication;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.Patterns;
-import io.herald.actors.replication.ReplicatedTable;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -18,12 +17,12 @@ import java.util.function.Function;
  * retries until they respond. Gossip would deliver the value too, but a speaker that waits for
  * gossip cannot tell a late value from one that does not exist.
  */
-final class MajorityRead {
+public final class RetriedRead {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private static final Duration MAX_TIMEOUT = Duration.ofSeconds(16);
 
-  private MajorityRead() {}
+  private RetriedRead() {}
 
   /**
    * Creates the actor, which stops after a successful read. Start it only when this speaker is a
@@ -33,7 +32,7 @@ final class MajorityRead {
    *     up to {@link #MAX_TIMEOUT}, so that slow members can eventually respond in time.
    * @param done receives the value on the actor's thread, when the local replica has it too
    */
-  static <T> Behavior<Optional<T>> create(
+  public static <T> Behavior<Optional<T>> create(
       Function<Duration, CompletionStage<T>> read, Consumer<T> done) {
     return Behaviors.setup(
         context -> {

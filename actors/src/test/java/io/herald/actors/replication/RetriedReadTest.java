@@ -1,4 +1,4 @@
-package io.herald.speaker.startup;
+package io.herald.actors.replication;
 
 import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("actors")
-class MajorityReadTest {
+class RetriedReadTest {
   private final ActorTestKit kit =
       ActorTestKit.create(ConfigFactory.parseString("akka.actor.provider = local"));
 
@@ -29,7 +29,7 @@ class MajorityReadTest {
     var result = new CompletableFuture<String>();
 
     kit.spawn(
-        MajorityRead.<String>create(
+        RetriedRead.<String>create(
             timeout -> {
               timeouts.add(timeout.toSeconds());
               return timeouts.size() < 6

@@ -1,5 +1,9 @@
-package io.herald.model.plan;
+package io.herald.actors.replication;
 
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.MultipartPlan;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.MultipartPlan.Head;
 import io.herald.model.plan.MultipartPlan.Part;
 import java.util.ArrayList;
