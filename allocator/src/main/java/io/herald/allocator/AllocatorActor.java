@@ -16,9 +16,10 @@ import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.ProbeRequest;
 import io.herald.actors.replication.ConfigurationReplica;
-import io.herald.actors.replication.NodeListReplica;
-import io.herald.actors.replication.PlanPublisher;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.actors.replication.ReplicaWriter;
+import io.herald.actors.replication.SingleValue;
+import io.herald.actors.replication.ValuePublisher;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.PoolUsage;
@@ -164,11 +165,11 @@ final class AllocatorActor {
   private final PlacementStart placementStart = new PlacementStart();
   private final ServiceReconciler reconciler;
 
-  private final ActorRef<PlanPublisher.Command> planPublisher;
+  private final ActorRef<ValuePublisher.Command<Plan>> planPublisher;
   private final ActorRef<NodeRulesPublisher.Command> nodeRules;
   private final ActorRef<ReplicaWriter.Command<PoolDemand>> poolDemand;
   private final ConfigurationReplica lastValidConfiguration;
-  private final NodeListReplica nodeList;
+  private final SingleValue.Writer<NodeList> nodeList;
   private final LastDecision lastDecision = new LastDecision();
   private final AllocatorReporter reporter;
 
@@ -197,7 +198,7 @@ final class AllocatorActor {
     ActorRef<AllocatorCommand> self = context.getSelf();
     Cluster cluster = Cluster.get(system);
 
-    nodeList = new NodeListReplica(system);
+    nodeList = new SingleValue.Writer<>(system, SingleValue.NODE_LIST);
     poolDemand = spawn(PoolReplicas.demandWriter(), "pool-demand");
     var onSpeakers = context.messageAdapter(SpeakerWatch.Speakers.class, SpeakersChanged::new);
     speakerWatch = spawn(SpeakerWatch.create(onSpeakers), "speakers");
@@ -213,7 +214,7 @@ final class AllocatorActor {
             "spreading");
     planPublisher =
         spawn(
-            PlanPublisher.create(
+            PlanReplica.publisher(
                 plan -> self.tell(new PlanReceived(plan)),
                 share -> self.tell(new PlanSizeMeasured(share))),
             "plan");
@@ -227,7 +228,7 @@ final class AllocatorActor {
             this::writeStatus,
             api::publish,
             routing::tell,
-            plan -> planPublisher.tell(new PlanPublisher.Publish(plan)),
+            plan -> planPublisher.tell(new ValuePublisher.Publish<>(plan)),
             claims);
     reporter = new AllocatorReporter(settings, api, inputs, lastDecision);
     probes = new QuarantineProbes(quarantine, cluster.selfMember().address(), self);
@@ -705,7 +706,8 @@ final class AllocatorActor {
     ClusterSnapshot snapshot = inputs.snapshot().orElseThrow();
     reporter.reportConfiguration(snapshot);
     lastValidConfiguration.publish(api.lease().term());
-    nodeList.publish(NodeList.of(api.lease().term(), snapshot.nodes().values()));
+    long term = api.lease().term();
+    nodeList.publish(term, NodeList.of(term, snapshot.nodes().values()));
   }
 
   /**

@@ -6,8 +6,8 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.herald.actors.replication.TablePublisher;
 import io.herald.actors.replication.TableReplica;
+import io.herald.actors.replication.ValuePublisher;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.report.SpeakerReport;
@@ -103,8 +103,8 @@ final class NodeRulesPublisher {
   private final TimerScheduler<Command> timers;
   private final AllocatorSettings settings;
   private final Consumer<Report> listener;
-  private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> spreadPublisher;
-  private final ActorRef<TablePublisher.Command<Done, NodeRulesAddress>> addressPublisher;
+  private final ActorRef<ValuePublisher.Command<Table<Done, SpreadAddress>>> spreadPublisher;
+  private final ActorRef<ValuePublisher.Command<Table<Done, NodeRulesAddress>>> addressPublisher;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
   private List<SpreadAddress> spreadTable = List.of();
   private boolean hasPublishedSpreadTable;
@@ -122,11 +122,10 @@ final class NodeRulesPublisher {
     this.settings = settings;
     this.listener = listener;
     ActorRef<Command> self = context.getSelf();
-    spreadPublisher =
-        context.spawn(TablePublisher.create(TableReplica.SPREAD, term, shared -> {}), "publisher");
+    spreadPublisher = context.spawn(TableReplica.SPREAD.publisher(term, shared -> {}), "publisher");
     context.watch(spreadPublisher);
     addressPublisher =
-        context.spawn(TablePublisher.create(TableReplica.NODE_RULES, term, shared -> {}), "served");
+        context.spawn(TableReplica.NODE_RULES.publisher(term, shared -> {}), "served");
     context.watch(addressPublisher);
     context.watch(
         context.spawn(
@@ -205,7 +204,7 @@ final class NodeRulesPublisher {
     if (!next.equals(spreadTable)) {
       spreadTable = next;
       hasPublishedSpreadTable = true;
-      spreadPublisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), next)));
+      spreadPublisher.tell(new ValuePublisher.Publish<>(new Table<>(Done.getInstance(), next)));
     }
   }
 
@@ -214,7 +213,7 @@ final class NodeRulesPublisher {
       List<NodeRulesAddress> next = NodeRulesAddressTable.of(current, withVirtualMac);
       if (!addressTable.equals(Optional.of(next))) {
         addressTable = Optional.of(next);
-        addressPublisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), next)));
+        addressPublisher.tell(new ValuePublisher.Publish<>(new Table<>(Done.getInstance(), next)));
       }
     }
   }

@@ -16,7 +16,6 @@ import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.protocol.ProbeRequest;
-import io.herald.actors.replication.PlanReader;
 import io.herald.actors.replication.PlanReplica;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.model.api.AllocatorLease;
@@ -192,7 +191,7 @@ class AllocatorActorTest {
             });
 
     // Subscribers of the replica, such as this speaker's plan, are notified later.
-    assertThat(new PlanReader(speaker.kit.system()).read(Replicator.readLocal()))
+    assertThat(PlanReplica.read(speaker.kit.system(), Replicator.readLocal()))
         .succeedsWithin(TIMEOUT)
         .satisfies(plan -> assertThat(plan.assignments()).isNotEmpty());
     speaker

@@ -3,8 +3,8 @@ package io.herald.allocator;
 import static org.awaitility.Awaitility.await;
 
 import akka.Done;
-import io.herald.actors.replication.TablePublisher;
 import io.herald.actors.replication.TableReplica;
+import io.herald.actors.replication.ValuePublisher;
 import io.herald.model.config.PendingConfiguration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
@@ -69,9 +69,8 @@ class NodeRulesPublisherTest {
             true,
             List.of(),
             Collections.nCopies(SpreadAddress.BUCKETS, List.of()));
-    var earlierTerm =
-        speaker.kit.spawn(TablePublisher.create(TableReplica.SPREAD, () -> 1, shared -> {}));
-    earlierTerm.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), List.of(stale))));
+    var earlierTerm = speaker.kit.spawn(TableReplica.SPREAD.publisher(() -> 1, shared -> {}));
+    earlierTerm.tell(new ValuePublisher.Publish<>(new Table<>(Done.getInstance(), List.of(stale))));
     await().until(() -> seen.contains(List.of(stale)));
     speaker.kit.stop(earlierTerm);
 

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
-import io.herald.actors.replication.PlanPublisher;
 import io.herald.actors.replication.PlanReplica;
+import io.herald.actors.replication.ValuePublisher;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -52,10 +52,10 @@ class PlanPublisherTest {
     return Plan.of(new PlanVersion(1, sequence), assignments, List.of());
   }
 
-  private static ActorRef<PlanPublisher.Command> publisher(TestSpeaker speaker) {
+  private static ActorRef<ValuePublisher.Command<Plan>> publisher(TestSpeaker speaker) {
     TestProbe<Plan> found = speaker.kit.createTestProbe();
-    ActorRef<PlanPublisher.Command> publisher =
-        speaker.kit.spawn(PlanPublisher.create(found.ref()::tell, share -> {}));
+    ActorRef<ValuePublisher.Command<Plan>> publisher =
+        speaker.kit.spawn(PlanReplica.publisher(found.ref()::tell, share -> {}));
     assertThat(found.receiveMessage()).isEqualTo(Plan.EMPTY);
     return publisher;
   }
@@ -68,20 +68,20 @@ class PlanPublisherTest {
     try {
       AtomicReference<Plan> seen = new AtomicReference<>(Plan.EMPTY);
       two.kit.spawn(PlanReplica.follow(seen::set));
-      ActorRef<PlanPublisher.Command> publisher = publisher(one);
+      ActorRef<ValuePublisher.Command<Plan>> publisher = publisher(one);
       Plan large = plan(1, 100_000);
-      publisher.tell(new PlanPublisher.Publish(large));
+      publisher.tell(new ValuePublisher.Publish<>(large));
       await().until(() -> seen.get().version(), large.version()::equals);
       assertThat(seen.get()).isEqualTo(large);
 
       Plan more = plan(2, 100_001);
-      publisher.tell(new PlanPublisher.Publish(more));
+      publisher.tell(new ValuePublisher.Publish<>(more));
       await().until(() -> seen.get().version(), more.version()::equals);
       assertThat(seen.get()).isEqualTo(more);
 
       three = TestSpeaker.start("n3", one, FRAME);
       AtomicReference<Plan> found = new AtomicReference<>(Plan.EMPTY);
-      three.kit.spawn(PlanPublisher.create(found::set, share -> {}));
+      three.kit.spawn(PlanReplica.publisher(found::set, share -> {}));
       // The first plan is the incomplete local copy if reading from the other members times out.
       await().until(() -> found.get().equals(more));
     } finally {

@@ -2,14 +2,12 @@ package io.herald.actors.replication;
 
 import akka.actor.typed.ActorSystem;
 import akka.cluster.ddata.LWWRegister;
-import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import io.herald.actors.serialization.Codec;
 import io.herald.model.api.ConfigurationMemory;
-import io.herald.model.plan.PlanVersion;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -27,23 +25,26 @@ public final class ConfigurationReplica implements ConfigurationMemory {
   private static final Codec<JsonObject> CODEC = Codec.json(json -> json, json -> json);
 
   private final ActorSystem<?> system;
-  private volatile byte[] latest = ReplicatedTable.NOTHING;
-  private byte[] published = ReplicatedTable.NOTHING;
-  private PlanVersion version = PlanVersion.NONE;
+  private final SingleValue.Writer<ByteString> writer;
+  private volatile ByteString latest = ByteString.EMPTY;
 
   public ConfigurationReplica(ActorSystem<?> system) {
     this.system = system;
+    int limit = MessageSizes.of(system.settings().config()).limit();
+    Codec<ByteString> fitting = new Codec<>(bytes -> fit(bytes, limit), ByteString::copyFrom);
+    writer =
+        new SingleValue.Writer<>(system, new SingleValue<>(TABLE, NAME, fitting, ByteString.EMPTY));
   }
 
   @Override
   public void remember(JsonObject objects) {
-    latest = CODEC.write(objects);
+    latest = ByteString.copyFrom(CODEC.write(objects));
   }
 
   @Override
   public Optional<JsonObject> recall() {
     try {
-      byte[] bytes = latest.length > 0 ? latest : read();
+      byte[] bytes = latest.isEmpty() ? read() : latest.toByteArray();
       return bytes.length == 0 ? Optional.empty() : Optional.of(CODEC.read(bytes));
     } catch (IOException | CompletionException e) {
       log.atWarn().addKeyValue("reason", e).log("cannot read the last valid configuration");
@@ -74,27 +75,20 @@ public final class ConfigurationReplica implements ConfigurationMemory {
    * @param term the number of the allocator's period of holding the Lease
    */
   public void publish(long term) {
-    byte[] bytes = latest;
-    if (bytes.length == 0 || (Arrays.equals(bytes, published) && term == version.term())) {
-      return;
+    if (!latest.isEmpty()) {
+      writer.publish(term, latest);
     }
-    published = bytes;
-    version = new PlanVersion(term, version.sequence() + 1);
-    // Replicate an empty value if the configuration would fill more than half of a message. The
-    // other half is left free because Akka's gossip can put several values into one message.
-    if (bytes.length > MessageSizes.of(system.settings().config()).limit() / 2) {
+  }
+
+  /**
+   * Returns an empty value if the configuration would fill more than half of a message. The other
+   * half is left free because Akka's gossip can put several values into one message.
+   */
+  private static byte[] fit(ByteString bytes, int limit) {
+    if (bytes.size() > limit / 2) {
       log.warn("the configuration is too large to be passed to the next allocator");
-      bytes = ReplicatedTable.NOTHING;
+      return ReplicatedTable.NOTHING;
     }
-    DistributedData data = DistributedData.get(system);
-    data.replicator()
-        .tell(
-            TABLE.write(
-                data.selfUniqueAddress(),
-                NAME,
-                version,
-                bytes,
-                LiveMembers.of(system).write(ReplicatedTable.TIMEOUT),
-                system.ignoreRef()));
+    return bytes.toByteArray();
   }
 }

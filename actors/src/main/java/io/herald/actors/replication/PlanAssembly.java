@@ -2,10 +2,10 @@ package io.herald.actors.replication;
 
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.MultipartPlan;
-import io.herald.model.plan.Plan;
-import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.MultipartPlan.Head;
 import io.herald.model.plan.MultipartPlan.Part;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -3,16 +3,20 @@ package io.herald.actors.replication;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.receptionist.ServiceKey;
-import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.protocol.PlanPublished;
+import io.herald.actors.replication.ValuePublisher.Revision;
 import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.stream.Stream;
 
 /**
  * Stores the {@link Plan} in Akka Distributed Data, with a copy on every speaker. The plan is
@@ -25,7 +29,10 @@ public final class PlanReplica {
 
   public static final MultipartValue<MultipartPlan.Head, MultipartPlan.Part> TABLE =
       new MultipartValue<>(
-          new ReplicatedTable(PREFIX), ReplicatedCodecs.PLAN_HEAD, ReplicatedCodecs.PLAN_PART);
+          new ReplicatedTable(PREFIX),
+          ReplicatedCodecs.PLAN_HEAD,
+          ReplicatedCodecs.PLAN_PART,
+          true);
 
   /**
    * The receptionist key of the actors, one on each speaker, that are notified when a new plan or
@@ -35,7 +42,24 @@ public final class PlanReplica {
   public static final ServiceKey<PlanPublished> FOLLOWERS =
       ServiceKey.create(PlanPublished.class, "plan-followers");
 
+  /** The number of parts that are read at a time, so that no read times out behind the others. */
+  private static final int BATCH_SIZE = 16;
+
   private PlanReplica() {}
+
+  /**
+   * Returns the actor that replicates the plans of one allocator.
+   *
+   * @param onNewerPlan first receives the plan that the previous allocator left, or {@link
+   *     Plan#EMPTY} if there is none. After that it receives each plan of another allocator that is
+   *     newer than the last one published here
+   * @param onSize receives the size of the plan's largest message, as a fraction of the maximum
+   *     message size
+   */
+  public static Behavior<ValuePublisher.Command<Plan>> publisher(
+      Consumer<Plan> onNewerPlan, DoubleConsumer onSize) {
+    return ValuePublisher.create(TABLE, system -> new PlanEditor(onNewerPlan), onSize);
+  }
 
   /**
    * Replicates a whole plan, including the parts that have not changed, and does not wait for
@@ -43,33 +67,69 @@ public final class PlanReplica {
    */
   public static void writeAll(
       ActorSystem<?> system, Plan plan, Replicator.WriteConsistency consistency) {
-    DistributedData data = DistributedData.get(system);
-    Consumer<MultipartValue.Piece> write =
-        piece ->
-            data.replicator()
-                .tell(
-                    piece.update(
-                        data.selfUniqueAddress(), plan.version(), consistency, system.ignoreRef()));
-    MultipartPlan multipart = MultipartPlan.of(plan, Optional.empty());
-    multipart
-        .changed()
-        .forEach(number -> write.accept(TABLE.part(number, multipart.parts().get(number))));
-    write.accept(TABLE.head(multipart.head()));
+    Revision all = PlanEditor.revision(MultipartPlan.of(plan, Optional.empty()));
+    Stream.concat(all.parts().stream(), all.head().stream())
+        .forEach(
+            piece ->
+                TABLE
+                    .table()
+                    .write(
+                        system,
+                        piece.name(),
+                        plan.version(),
+                        piece.bytes(),
+                        consistency,
+                        system.ignoreRef()));
   }
 
   /** Returns an actor that passes the current plan and every newer one to the listener. */
-  public static Behavior<?> follow(Consumer<Plan> listener) {
+  public static Behavior<Object> follow(Consumer<Plan> listener) {
     PlanAssembly assembly = new PlanAssembly();
-    AtomicReference<PlanVersion> lastVersion = new AtomicReference<>(PlanVersion.NONE);
-    Runnable tell =
-        () ->
-            assembly
-                .planAfter(lastVersion.get())
-                .ifPresent(
-                    plan -> {
-                      lastVersion.set(plan.version());
-                      listener.accept(plan);
-                    });
-    return TABLE.follow(assembly::add, assembly::add, tell);
+    return new ValueFollower<Plan>(
+            TABLE.table(),
+            TABLE.decoder(assembly::add, assembly::add),
+            last -> assembly.planAfter(last.orElse(Plan.EMPTY).version()))
+        .follow(listener);
+  }
+
+  /**
+   * Reads the plan's head and then the parts that this speaker lacks into the local replica.
+   *
+   * @return the newest plan, or {@link Plan#EMPTY} if there is none. The stage fails if too few
+   *     members respond, or if some parts of the plan are missing. Only a local read returns an
+   *     incomplete plan instead of failing
+   */
+  public static CompletionStage<Plan> read(
+      ActorSystem<?> system, Replicator.ReadConsistency consistency) {
+    PlanAssembly assembly = new PlanAssembly();
+    ReplicatedTable.Listener decoder = TABLE.decoder(assembly::add, assembly::add);
+    Replicator.ReadConsistency local = Replicator.readLocal();
+    return TABLE
+        .table()
+        .read(system, Stream.of(MultipartValue.HEAD), consistency, decoder)
+        .thenCompose(unused -> readParts(system, assembly.missing(), local, decoder))
+        .thenCompose(unused -> readParts(system, assembly.missing(), consistency, decoder))
+        .thenApply(
+            unused -> {
+              Optional<Plan> complete = assembly.planAfter(PlanVersion.NONE);
+              Optional<Plan> partial = assembly.partialAfter(PlanVersion.NONE);
+              if (complete.isEmpty() && partial.isPresent() && !consistency.equals(local)) {
+                throw new IllegalStateException("parts are missing: " + assembly.missing());
+              }
+              return complete.or(() -> partial).orElse(Plan.EMPTY);
+            });
+  }
+
+  private static CompletionStage<Void> readParts(
+      ActorSystem<?> system,
+      List<Integer> numbers,
+      Replicator.ReadConsistency consistency,
+      ReplicatedTable.Listener decoder) {
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    for (int i = 0; i < numbers.size(); i += BATCH_SIZE) {
+      Stream<String> batch = numbers.stream().skip(i).limit(BATCH_SIZE).map(String::valueOf);
+      done = done.thenCompose(unused -> TABLE.table().read(system, batch, consistency, decoder));
+    }
+    return done;
   }
 }

@@ -3,8 +3,6 @@ package io.herald.actors.replication;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.ReplicatedData;
 import akka.cluster.ddata.SelfUniqueAddress;
@@ -85,11 +83,8 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
    */
   public CompletionStage<Void> fetch(ActorSystem<?> system, Set<String> nodes) {
     Replicator.ReadConsistency oneOther = new Replicator.ReadFrom(2, ReplicatedTable.TIMEOUT);
-    return CompletableFuture.allOf(
-            nodes.stream()
-                .map(node -> ReplicatedTable.read(system, table.key(node), oneOther))
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture<?>[]::new))
+    return table
+        .read(system, nodes.stream(), oneOther, (node, bytes) -> {})
         .exceptionally(unanswered -> null)
         .thenRun(() -> DistributedData.get(system).replicator().tell(Replicator.flushChanges()));
   }
@@ -101,18 +96,16 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
    * still missing would look dead.
    */
   public Behavior<?> follow(Consumer<Map<String, R>> listener) {
-    return Behaviors.<Message<R>>setup(
-        context -> {
-          ActorRef<Message<R>> self = context.getSelf();
-          context.watch(
-              context.spawn(
-                  table.follow(
-                      (node, bytes) -> self.tell(new Written<>(node, read(bytes))),
-                      () -> self.tell(new BatchEnded<>())),
-                  "replica"));
-          return Behaviors.withTimers(
-              timers -> Behaviors.receiveMessage(new Follower<>(timers, listener)::onMessage));
-        });
+    Map<String, R> all = new HashMap<>();
+    return new ValueFollower<Map<String, R>>(
+            table,
+            (node, bytes) ->
+                read(bytes)
+                    .ifPresentOrElse(report -> all.put(node, report), () -> all.remove(node)),
+            last ->
+                all.equals(last.orElse(Map.of())) ? Optional.empty() : Optional.of(Map.copyOf(all)),
+            last -> last.orElse(Map.of()).isEmpty() ? INITIAL_BATCH_DELAY : Duration.ZERO)
+        .follow(listener);
   }
 
   /**
@@ -136,53 +129,5 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
 
   private Optional<R> read(byte[] bytes) throws IOException {
     return bytes.length == 0 ? Optional.empty() : Optional.of(reports.read(bytes));
-  }
-
-  private sealed interface Message<R> {}
-
-  /** A node's replicated report has changed. The report is empty if it was removed. */
-  private record Written<R>(String node, Optional<R> report) implements Message<R> {}
-
-  /**
-   * All changed reports that Akka's replicator sent together have arrived, so the listener can be
-   * called once for all of them.
-   */
-  private record BatchEnded<R>() implements Message<R> {}
-
-  private record InitialBatchEnded<R>() implements Message<R> {}
-
-  private static final class Follower<R> {
-    private final TimerScheduler<Message<R>> timers;
-    private final Consumer<Map<String, R>> listener;
-    private final Map<String, R> reports = new HashMap<>();
-    private Map<String, R> lastSent = Map.of();
-
-    Follower(TimerScheduler<Message<R>> timers, Consumer<Map<String, R>> listener) {
-      this.timers = timers;
-      this.listener = listener;
-    }
-
-    Behavior<Message<R>> onMessage(Message<R> message) {
-      if (message instanceof Written<R> written) {
-        written
-            .report()
-            .ifPresentOrElse(
-                report -> reports.put(written.node(), report),
-                () -> reports.remove(written.node()));
-      } else if (message instanceof BatchEnded && lastSent.isEmpty()) {
-        waitForOthers();
-      } else if (!reports.equals(lastSent)) {
-        lastSent = Map.copyOf(reports);
-        listener.accept(lastSent);
-      }
-      return Behaviors.same();
-    }
-
-    private void waitForOthers() {
-      Message<R> first = new InitialBatchEnded<>();
-      if (!timers.isTimerActive(first)) {
-        timers.startSingleTimer(first, INITIAL_BATCH_DELAY);
-      }
-    }
   }
 }

@@ -2,9 +2,7 @@ package io.herald.actors.replication;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ddata.Key;
 import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.LWWRegisterKey;
@@ -18,8 +16,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,20 +66,29 @@ public record ReplicatedTable(String prefix) {
   }
 
   /**
-   * Returns the message that makes Akka's replicator write an entry. The write with the highest
-   * version wins, regardless of clocks and of the order in which writes arrive.
+   * Writes an entry. The write with the highest version wins, regardless of clocks and of the order
+   * in which writes arrive.
    *
    * @param consistency how many replicas must have the write before {@code replyTo} is notified
    */
-  public Replicator.Update<LWWRegister<byte[]>> write(
-      SelfUniqueAddress self,
+  void write(
+      ActorSystem<?> system,
       String name,
       PlanVersion version,
       byte[] bytes,
       Replicator.WriteConsistency consistency,
       ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> replyTo) {
     long timestamp = version.term() << SEQUENCE_BITS | version.sequence();
-    return write(self, name, (before, value) -> timestamp, bytes, consistency, replyTo);
+    DistributedData data = DistributedData.get(system);
+    data.replicator()
+        .tell(
+            write(
+                data.selfUniqueAddress(),
+                name,
+                (before, value) -> timestamp,
+                bytes,
+                consistency,
+                replyTo));
   }
 
   /**
@@ -112,51 +120,6 @@ public record ReplicatedTable(String prefix) {
         register -> register.withValue(self, bytes, clock));
   }
 
-  /**
-   * Returns an actor that passes the value of each replicated entry to the listener, at the start
-   * and whenever it changes.
-   */
-  Behavior<?> follow(Listener listener) {
-    return follow(listener, () -> {});
-  }
-
-  /**
-   * Returns an actor that passes the value of each replicated entry to the listener, at the start
-   * and whenever it changes. After each group of changes that arrive together, the actor runs
-   * {@code after}.
-   */
-  Behavior<?> follow(Listener listener, Runnable after) {
-    return Behaviors.<Object>setup(
-        context -> {
-          DistributedData.get(context.getSystem())
-              .replicator()
-              .tell(new Replicator.Subscribe<>(key("*"), context.getSelf().narrow()));
-          AtomicBoolean due = new AtomicBoolean();
-          return Behaviors.receiveMessage(
-              message -> {
-                if (message instanceof Replicator.Changed<?> changed) {
-                  pass(changed.key(), register(changed), listener);
-                  if (!due.getAndSet(true)) {
-                    context.getSelf().tell(Mailbox.BATCH_END);
-                  }
-                } else if (message == Mailbox.BATCH_END) {
-                  due.set(false);
-                  after.run();
-                }
-                return Behaviors.same();
-              });
-        });
-  }
-
-  private enum Mailbox {
-    /**
-     * The message that the subscribing actor sends to itself when a replicated value changes. It is
-     * queued behind the changes that are already in the mailbox, and so marks the end of that group
-     * of changes.
-     */
-    BATCH_END
-  }
-
   @SuppressWarnings("unchecked")
   static LWWRegister<byte[]> register(Replicator.Changed<?> changed) {
     return (LWWRegister<byte[]>) changed.dataValue();
@@ -175,6 +138,31 @@ public record ReplicatedTable(String prefix) {
           .setCause(e)
           .log("a replicated value cannot be decoded");
     }
+  }
+
+  /**
+   * Reads these entries into the local replica, and passes them to the listener, one at a time. The
+   * stage fails if too few members respond for any of them.
+   */
+  CompletableFuture<Void> read(
+      ActorSystem<?> system,
+      Stream<String> names,
+      Replicator.ReadConsistency consistency,
+      Listener listener) {
+    return CompletableFuture.allOf(
+        names
+            .map(this::key)
+            .map(
+                key ->
+                    read(system, key, consistency)
+                        .thenAccept(
+                            found -> {
+                              synchronized (listener) {
+                                found.ifPresent(register -> pass(key, register, listener));
+                              }
+                            }))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /**

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -72,7 +72,7 @@ public record TableReplica<S, E extends AddressEntry>(
       Codec<Table.Part<E>> parts,
       UnaryOperator<List<E>> shorten) {
     return new TableReplica<>(
-        new MultipartValue<>(new ReplicatedTable(prefix), heads, parts), shorten);
+        new MultipartValue<>(new ReplicatedTable(prefix), heads, parts, false), shorten);
   }
 
   /**
@@ -98,6 +98,24 @@ public record TableReplica<S, E extends AddressEntry>(
     return new Encoded<>(piece, part.entries());
   }
 
+  /**
+   * Returns the actor that replicates this table for the allocator.
+   *
+   * @param term supplies the number of the allocator's period of holding the Lease, which becomes
+   *     part of the table's version
+   * @param onEarlierData receives the data in the head of a table that an earlier allocator wrote,
+   *     such as the BGP neighbors, until the actor has published its own table
+   */
+  public Behavior<ValuePublisher.Command<Table<S, E>>> publisher(
+      LongSupplier term, Consumer<S> onEarlierData) {
+    return ValuePublisher.create(
+        pieces,
+        system ->
+            new TableEditor<>(
+                this, term, onEarlierData, MessageSizes.of(system.settings().config()).limit()),
+        share -> {});
+  }
+
   public String prefix() {
     return pieces.table().prefix();
   }
@@ -108,12 +126,14 @@ public record TableReplica<S, E extends AddressEntry>(
    */
   public CompletionStage<Done> refresh(ActorSystem<?> system) {
     Replicator.ReadConsistency majority = new Replicator.ReadMajority(ReplicatedTable.TIMEOUT);
-    return CompletableFuture.allOf(
-            Stream.concat(
-                    Stream.of(pieces.headKey()),
-                    IntStream.range(0, Table.PARTS).mapToObj(pieces::partKey))
-                .map(key -> ReplicatedTable.read(system, key, majority).toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new))
+    Stream<String> parts = IntStream.range(0, Table.PARTS).mapToObj(String::valueOf);
+    return pieces
+        .table()
+        .read(
+            system,
+            Stream.concat(Stream.of(MultipartValue.HEAD), parts),
+            majority,
+            (name, bytes) -> {})
         .handle((all, failure) -> Done.getInstance());
   }
 
@@ -141,14 +161,12 @@ public record TableReplica<S, E extends AddressEntry>(
   public Behavior<?> follow(Consumer<Table<S, E>> listener) {
     AtomicReference<Table.@Nullable Head<S>> head = new AtomicReference<>();
     Map<Integer, Table.Part<E>> parts = new TreeMap<>();
-    AtomicReference<@Nullable Table<S, E>> last = new AtomicReference<>();
-    return pieces.follow(
-        head::set,
-        parts::put,
-        () ->
+    UnaryOperator<Optional<Table<S, E>>> join =
+        last ->
             Optional.ofNullable(head.get())
                 .flatMap(known -> Table.join(known, parts.values()))
-                .filter(table -> !table.equals(last.getAndSet(table)))
-                .ifPresent(listener));
+                .filter(table -> !last.equals(Optional.of(table)));
+    return new ValueFollower<>(pieces.table(), pieces.decoder(head::set, parts::put), join)
+        .follow(listener);
   }
 }

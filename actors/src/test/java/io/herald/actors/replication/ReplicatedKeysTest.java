@@ -63,7 +63,8 @@ class ReplicatedKeysTest {
   void plan_hasItsOwnVersion() {
     Plan plan = Plan.of(new PlanVersion(7, 3), List.of(), List.of());
 
-    kit.spawn(PlanPublisher.create(found -> {}, share -> {})).tell(new PlanPublisher.Publish(plan));
+    kit.spawn(PlanReplica.publisher(found -> {}, share -> {}))
+        .tell(new ValuePublisher.Publish<>(plan));
 
     awaitTimestamp("plan-head", 0x7_0000_0003L);
   }
@@ -83,8 +84,8 @@ class ReplicatedKeysTest {
 
   @Test
   void tableOfAHigherTerm_isSuperseded() {
-    var earlier = kit.spawn(TablePublisher.create(TableReplica.SPREAD, () -> 7, shared -> {}));
-    earlier.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), List.of())));
+    var earlier = kit.spawn(TableReplica.SPREAD.publisher(() -> 7, shared -> {}));
+    earlier.tell(new ValuePublisher.Publish<>(new Table<>(Done.getInstance(), List.of())));
     awaitTimestamp("spread-head", 0x7_0000_0001L);
     kit.stop(earlier);
 
@@ -95,10 +96,10 @@ class ReplicatedKeysTest {
 
   @Test
   void nodeList_countsChangesAcrossTerms() {
-    var writer = new NodeListReplica(kit.system());
+    var writer = new SingleValue.Writer<>(kit.system(), SingleValue.NODE_LIST);
 
     for (long term : new long[] {7, 7, 8}) {
-      writer.publish(new NodeList(term, Map.of()));
+      writer.publish(term, new NodeList(term, Map.of()));
     }
 
     awaitTimestamp("nodes-list", 0x8_0000_0002L);
@@ -131,8 +132,8 @@ class ReplicatedKeysTest {
   }
 
   private <S, E extends AddressEntry> void publish(TableReplica<S, E> table, long term, S shared) {
-    kit.spawn(TablePublisher.create(table, () -> term, earlier -> {}))
-        .tell(new TablePublisher.Publish<>(new Table<>(shared, List.<E>of())));
+    kit.spawn(table.publisher(() -> term, earlier -> {}))
+        .tell(new ValuePublisher.Publish<>(new Table<>(shared, List.<E>of())));
   }
 
   private void awaitTimestamp(String key, long expected) {

@@ -2,11 +2,11 @@ package io.herald.actors.serialization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.replication.PlanAssembly;
 import io.herald.actors.serialization.proto.NodeFailure;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
-import io.herald.actors.replication.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;

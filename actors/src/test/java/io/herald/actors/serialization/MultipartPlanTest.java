@@ -2,13 +2,13 @@ package io.herald.actors.serialization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.replication.PlanAssembly;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
-import io.herald.actors.replication.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.FrameSize;

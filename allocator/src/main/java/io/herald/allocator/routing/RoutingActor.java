@@ -6,8 +6,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.herald.actors.replication.ReplicatedReports;
-import io.herald.actors.replication.TablePublisher;
 import io.herald.actors.replication.TableReplica;
+import io.herald.actors.replication.ValuePublisher;
 import io.herald.model.api.ExtrasAnswer;
 import io.herald.model.api.KubernetesApi;
 import io.herald.model.api.PasswordAnswer;
@@ -19,6 +19,7 @@ import io.herald.model.routing.RoutedAddress;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.Routing;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.table.Table;
 import io.herald.placement.routes.BfdRemoval;
 import io.herald.placement.routes.NeighborTable;
 import io.herald.placement.routes.Passwords;
@@ -95,7 +96,7 @@ public final class RoutingActor {
   private final ActorContext<Command> context;
   private final KubernetesApi api;
   private final ActorRef<State> listener;
-  private final ActorRef<TablePublisher.Command<Neighbors, RoutedAddress>> publisher;
+  private final ActorRef<ValuePublisher.Command<Table<Neighbors, RoutedAddress>>> publisher;
   private final Passwords passwords = new Passwords();
   private final ExtrasSource extras = new ExtrasSource();
   private final BfdRemoval bfdRemoval = new BfdRemoval();
@@ -117,10 +118,8 @@ public final class RoutingActor {
     ActorRef<Command> self = context.getSelf();
     publisher =
         context.spawn(
-            TablePublisher.create(
-                TableReplica.ROUTING,
-                api.lease()::term,
-                neighbors -> self.tell(new EarlierNeighbors(neighbors))),
+            TableReplica.ROUTING.publisher(
+                api.lease()::term, neighbors -> self.tell(new EarlierNeighbors(neighbors))),
             "publisher");
     context.watch(publisher);
     context.watch(
@@ -270,7 +269,7 @@ public final class RoutingActor {
     boolean isUsed = !reports.isEmpty() || hasPeers();
     if (isUsed && !routing.equals(published)) {
       published = routing;
-      publisher.tell(new TablePublisher.Publish<>(routing.toTable()));
+      publisher.tell(new ValuePublisher.Publish<>(routing.toTable()));
       passwords.remember(routing.neighbors());
     }
     if (!state.equals(lastSent)) {

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.herald.actors.replication.TablePublisher;
 import io.herald.actors.replication.TableReplica;
+import io.herald.actors.replication.ValuePublisher;
 import io.herald.allocator.TestSpeaker;
 import io.herald.model.config.BfdProfile;
 import io.herald.model.config.BgpCommunity;
@@ -19,6 +19,7 @@ import io.herald.model.routing.Offer;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.routing.Routing;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.table.Table;
 import io.herald.model.testing.FrameSize;
 import io.herald.model.testing.Peers;
 import java.time.Duration;
@@ -101,11 +102,11 @@ class RoutingPublisherTest {
     TestSpeaker three = null;
     try {
       AtomicReference<Routing> seen = follow(two);
-      ActorRef<TablePublisher.Command<Neighbors, RoutedAddress>> publisher =
-          one.kit.spawn(TablePublisher.create(TableReplica.ROUTING, () -> 7, earlier -> {}));
-      publisher.tell(new TablePublisher.Publish<>(routing(50_000, "secret").toTable()));
+      ActorRef<ValuePublisher.Command<Table<Neighbors, RoutedAddress>>> publisher =
+          one.kit.spawn(TableReplica.ROUTING.publisher(() -> 7, earlier -> {}));
+      publisher.tell(new ValuePublisher.Publish<>(routing(50_000, "secret").toTable()));
       awaitSame(seen, routing(50_000, "secret"));
-      publisher.tell(new TablePublisher.Publish<>(routing(50_001, "other").toTable()));
+      publisher.tell(new ValuePublisher.Publish<>(routing(50_001, "other").toTable()));
       awaitSame(seen, routing(50_001, "other"));
 
       three = TestSpeaker.start("n3", one, LATER);
@@ -115,8 +116,8 @@ class RoutingPublisherTest {
       one.kit.stop(publisher);
       three
           .kit
-          .spawn(TablePublisher.create(TableReplica.ROUTING, () -> 1, earlier -> {}))
-          .tell(new TablePublisher.Publish<>(routing(3, "x").toTable()));
+          .spawn(TableReplica.ROUTING.publisher(() -> 1, earlier -> {}))
+          .tell(new ValuePublisher.Publish<>(routing(3, "x").toTable()));
       awaitSame(seen, routing(3, "x"));
     } finally {
       Stream.of(one, two, three).filter(speaker -> speaker != null).forEach(TestSpeaker::stop);
@@ -142,8 +143,8 @@ class RoutingPublisherTest {
               .follow(head -> version.set(head.version()), (number, part) -> {}));
 
       one.kit
-          .spawn(TablePublisher.create(TableReplica.ROUTING, () -> 7, earlier -> {}))
-          .tell(new TablePublisher.Publish<>(new Routing(many.neighbors(), sharing).toTable()));
+          .spawn(TableReplica.ROUTING.publisher(() -> 7, earlier -> {}))
+          .tell(new ValuePublisher.Publish<>(new Routing(many.neighbors(), sharing).toTable()));
 
       awaitSame(seen, new Routing(many.neighbors(), List.of(first)));
       await().during(Duration.ofSeconds(1)).until(version::get, new PlanVersion(7, 1)::equals);

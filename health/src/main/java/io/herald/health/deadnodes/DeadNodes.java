@@ -13,7 +13,7 @@ import io.herald.actors.protocol.DeadNodeCommand.Examine;
 import io.herald.actors.protocol.DeadNodeCommand.Examined;
 import io.herald.actors.protocol.DeadNodeCommand.TakeBack;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
-import io.herald.actors.replication.NodeListReplica;
+import io.herald.actors.replication.SingleValue;
 import io.herald.health.NodeEvidence;
 import io.herald.health.deadnodes.verdict.Facts;
 import io.herald.health.deadnodes.verdict.SharedVerdicts;
@@ -149,7 +149,8 @@ public final class DeadNodes {
           ActorRef<DeadNodeCommand> self = context.getSelf();
           context.watch(
               context.spawn(
-                  NodeListReplica.follow(list -> self.tell(new NodesListed(list))), "node-list"));
+                  SingleValue.NODE_LIST.follow(list -> self.tell(new NodesListed(list))),
+                  "node-list"));
           return behavior;
         });
   }

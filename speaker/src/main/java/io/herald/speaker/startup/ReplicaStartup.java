@@ -1,6 +1,5 @@
 package io.herald.speaker.startup;
 
-import io.herald.actors.replication.RetriedRead;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -13,10 +12,10 @@ import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.MeshSecret;
-import io.herald.actors.replication.PlanReader;
 import io.herald.actors.replication.PlanReplica;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
+import io.herald.actors.replication.RetriedRead;
 import io.herald.actors.replication.TableReplica;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bgp.node.RoutingFollower;
@@ -119,8 +118,7 @@ public final class ReplicaStartup {
    * the owners for which it is a standby.
    */
   private static CompletionStage<Plan> readFirstPlan(ActorSystem<?> system, Duration timeout) {
-    return new PlanReader(system)
-        .readMajority(timeout)
+    return PlanReplica.read(system, LiveMembers.of(system).readMajority(timeout))
         .thenCompose(
             plan -> ReplicatedReports.SPEAKERS.fetch(system, plan.nodes()).thenApply(done -> plan));
   }

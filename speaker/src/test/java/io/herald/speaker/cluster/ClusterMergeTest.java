@@ -16,7 +16,6 @@ import akka.remote.testkit.Direction;
 import akka.remote.testkit.SetThrottle;
 import akka.remote.testkit.ThrottleMode;
 import akka.remote.testkit.Unthrottled;
-import io.herald.actors.replication.PlanReader;
 import io.herald.actors.replication.PlanReplica;
 import io.herald.bootstrap.merge.ClusterSummary;
 import io.herald.bootstrap.merge.ClusterView;
@@ -146,8 +145,7 @@ class ClusterMergeTest {
 
   /** The plan in a speaker's replica. */
   private PlanVersion plan(int index) {
-    return new PlanReader(system(index))
-        .read(Replicator.readLocal())
+    return PlanReplica.read(system(index), Replicator.readLocal())
         .toCompletableFuture()
         .join()
         .version();

@@ -11,7 +11,6 @@ import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.replication.MeshSecret;
-import io.herald.actors.replication.PlanReader;
 import io.herald.actors.replication.PlanReplica;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.model.plan.MemberId;
@@ -67,8 +66,7 @@ class FileDurableStoreTest {
     try (var speaker = start("kubernetes")) {
       awaitReady(speaker);
       assertThat(
-              new PlanReader(system(speaker))
-                  .read(Replicator.readLocal())
+              PlanReplica.read(system(speaker), Replicator.readLocal())
                   .toCompletableFuture()
                   .join())
           .isEqualTo(PLAN);
