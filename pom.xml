@@ -27,8 +27,8 @@
     <module>cluster-bootstrap</module>
     <module>speaker</module>
     <module>commands</module>
-    <module>lab</module>
-    <module>real-cluster</module>
+    <module>rig/lab</module>
+    <module>rig/real-cluster</module>
   </modules>
 
   <properties>
