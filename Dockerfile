@@ -20,7 +20,7 @@ RUN bin/image --untried $IMAGE_OPTIONS
 
 # This stage packs the build's results into /built.tar, which bin/image copies from the container to the checkout.
 FROM build AS archives
-RUN tar --ignore-failed-read -cf /built.tar cluster-bootstrap/target/*.tar target/manifests \
+RUN tar --ignore-failed-read -cf /built.tar image/target/*.tar cluster-bootstrap/target/*.tar target/manifests \
     commands/target/herald.jar commands/target/lib commands/target/bom.json
 
 # This stage fails if the files were built for another architecture than the container engine's platform, because the engine
@@ -29,11 +29,11 @@ FROM build AS checked
 RUN bash -c 'source bin/.images && [ "$(architecture_of "$ARCHIVES/herald-image.tar")" = "$(own_architecture)" ]' || \
     { echo "IMAGE_OPTIONS names another architecture; use --platform, or run bin/image --arch" >&2; exit 64; }
 
-# The final image must have the same layers and settings as the one that the profile "image" in commands/pom.xml builds.
+# The final image must have the same layers and settings as the one that the profile "image" in image/pom.xml builds.
 FROM scratch
-COPY --from=checked /herald/commands/target/image/system /
-COPY --from=checked /herald/commands/target/image/libraries /
-COPY --from=checked /herald/commands/target/image/program /
+COPY --from=checked /herald/image/target/jvm/system /
+COPY --from=checked /herald/image/target/jvm/libraries /
+COPY --from=checked /herald/image/target/jvm/program /
 WORKDIR /app
 ENV MALLOC_ARENA_MAX=1
 EXPOSE 7946/tcp 7946/udp 8558/tcp

@@ -27,6 +27,7 @@
     <module>cluster-bootstrap</module>
     <module>speaker</module>
     <module>commands</module>
+    <module>image</module>
     <module>rig/lab</module>
     <module>rig/real-cluster</module>
   </modules>

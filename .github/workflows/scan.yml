@@ -29,7 +29,7 @@ jobs:
         if: ${{ !cancelled() }}
         uses: anchore/scan-action@v7
         with:
-          image: docker-archive:cluster-bootstrap/target/herald-image.tar
+          image: docker-archive:image/target/herald-image.tar
           severity-cutoff: high
           # A finding that Debian will not fix would fail the scan every night, and hide new ones.
           only-fixed: true

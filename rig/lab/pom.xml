@@ -107,6 +107,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- This dependency adds no classes. It makes Maven build the image before the tests that run it. -->
+    <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-image</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+    </dependency>
   </dependencies>
 
   <build>
@@ -169,12 +176,12 @@
             <configuration>
               <skip>${test.skip-lab}</skip>
               <target>
-                <property name="built" value="${maven.multiModuleProjectDirectory}/commands"/>
-                <exec executable="${built}/image/preload" failonerror="true">
+                <property name="built" value="${maven.multiModuleProjectDirectory}/commands/target"/>
+                <exec executable="${maven.multiModuleProjectDirectory}/image/preload" failonerror="true">
                   <arg value="${java.home}/bin/java"/>
-                  <arg value="${built}/target"/>
-                  <arg value="${built}/target/herald.jsa"/>
-                  <arg value="${built}/target/herald.jar"/>
+                  <arg value="${built}"/>
+                  <arg value="${built}/herald.jsa"/>
+                  <arg value="${built}/herald.jar"/>
                 </exec>
               </target>
             </configuration>

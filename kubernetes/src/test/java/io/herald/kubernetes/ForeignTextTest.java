@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("scale")
 class ForeignTextTest {
 
-  private static final Path FLAGS = Path.of("..", "commands", "image", "flags");
+  private static final Path FLAGS = Path.of("..", "image", "flags");
 
   /** An object may have annotations of 256 KiB. */
   private static final String NOTES = "x".repeat(240 << 10);

@@ -14,7 +14,7 @@ public final class BenchOptions {
       description =
           "Herald's image archive, such as one from rig/real-cluster/earlier-image"
               + " (default: the one that bin/image makes)")
-  private Path image = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+  private Path image = Checkout.file("image/target/herald-image.tar");
 
   @Option(
       names = "--rounds",

@@ -152,7 +152,7 @@ public final class ClusterCommand implements Callable<Integer> {
     out.println();
     out.println("Use it from another terminal:");
     out.println("  export KUBECONFIG=" + cluster.controlPlane().kubeconfig());
-    out.println("  bin/cluster load cluster-bootstrap/target/herald-image.tar");
+    out.println("  bin/cluster load image/target/herald-image.tar");
     out.println("  kubectl apply -k target/manifests/base");
     out.println("  kubectl apply -k manifests/dead-endpoints/policy &&");
     out.println("    kubectl apply -k manifests/dead-endpoints/right");

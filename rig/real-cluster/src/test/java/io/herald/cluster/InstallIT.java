@@ -42,14 +42,15 @@ class InstallIT {
   /** The scripts run from a copy, since bin/load writes into target/, which other tests read. */
   private static final String COPY =
       """
-      mkdir -p copy/target copy/cluster-bootstrap/target && cd copy
+      mkdir -p copy/target copy/image/target && cd copy
       cp -rL ../bin ../manifests ../commands/../pom.xml . && ln -s ../commands .
+      cp ../image/run-command image/
       cp -r '%s' target/
       sed -i 's/image: herald:.*/image: herald:1.2.3/' target/manifests/base/daemonset.yaml
       echo '{"architecture":"amd64"}' >config.json
       for image in herald herald-frr; do
         echo '[{"RepoTags":["'$image':0.7.0"]}]' >manifest.json
-        tar -cf cluster-bootstrap/target/$image-image.tar config.json manifest.json
+        tar -cf image/target/$image-image.tar config.json manifest.json
       done
       echo '{"architecture":"arm64"}' >config.json
       echo '[{"RepoTags":["herald:1.2.3","for-arm64"]}]' >manifest.json
@@ -232,7 +233,7 @@ class InstallIT {
   void load_bySsh_givesEachHostItsArchitecture() {
     assertThat(fail(66, "bin/load --built --ssh pi")).contains("has not been built for arm64");
 
-    var second = "copy/cluster-bootstrap/target/herald-image-arm64.tar";
+    var second = "copy/image/target/herald-image-arm64.tar";
     terminal.run("cp copy/arm64.tar " + second).orThrow("cp");
     try {
       assertThat(succeed("bin/load --built --ssh crio,pi"))
@@ -804,7 +805,7 @@ class InstallIT {
   @Test
   @Order(7)
   void install_withAnImage_needsNoBuild() {
-    terminal.run("rm -r copy/target copy/cluster-bootstrap").orThrow("rm");
+    terminal.run("rm -r copy/target copy/image/target").orThrow("rm");
     assertThat(fail(66, "bin/install")).contains("run bin/load first, or give --image");
     assertThat(fail(64, "bin/install --image registry.invalid:5000/herald")).contains("with a tag");
 

@@ -226,7 +226,7 @@ class InstallerIT {
   @Test
   void releasesPlugin_outsideAClone_installsUpgradesAndUninstalls() {
     terminal.succeed(
-        "commands/image/commands '%s' \"$PWD/plugin.tar.gz\" %s && tar -xf plugin.tar.gz"
+        "image/commands '%s' \"$PWD/plugin.tar.gz\" %s && tar -xf plugin.tar.gz"
             .formatted(TestCluster.IMAGE.toAbsolutePath(), herald.image()));
     var plugin = "cd / && PATH=$OLDPWD/kubectl-herald:$PATH kubectl herald ";
 
@@ -260,11 +260,11 @@ class InstallerIT {
     terminal.succeed(
         """
         set -e
-        mkdir -p clone/commands && cp -rL bin manifests clone/ && cp -r commands/image clone/commands/
+        mkdir clone && cp -rL bin manifests clone/
         ln -s '%s' '%s' clone/
         """
             .formatted(
-                Checkout.file("cluster-bootstrap").toAbsolutePath(),
+                Checkout.file("image").toAbsolutePath(),
                 Checkout.file("pom.xml").toAbsolutePath()));
 
     assertThat(terminal.succeed("clone/bin/install --check" + OTHER_NAME))

@@ -30,7 +30,7 @@ final class Terminal {
     programs = folder.resolve("programs");
     try {
       Files.createDirectories(programs);
-      for (var part : List.of("bin", "manifests", "cluster-bootstrap", "commands")) {
+      for (var part : List.of("bin", "manifests", "commands", "image")) {
         Files.createSymbolicLink(folder.resolve(part), Checkout.file(part).toAbsolutePath());
       }
     } catch (IOException e) {

@@ -32,9 +32,9 @@ public final class TestCluster implements AutoCloseable {
 
   /** The image under test, which by default is the one that users get. */
   public static final Path IMAGE =
-      Checkout.file(System.getProperty(OTHER_IMAGE, "cluster-bootstrap/target/herald-image.tar"));
+      Checkout.file(System.getProperty(OTHER_IMAGE, "image/target/herald-image.tar"));
 
-  static final Path FRR_IMAGE = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
+  static final Path FRR_IMAGE = Checkout.file("image/target/herald-frr-image.tar");
 
   /** The manifests that install the image. */
   public static final String BASE = "target/manifests/base";

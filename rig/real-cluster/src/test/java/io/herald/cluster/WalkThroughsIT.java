@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @LongRunning
 class WalkThroughsIT {
-  private static final Path FRR = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
+  private static final Path FRR = Checkout.file("image/target/herald-frr-image.tar");
 
   /** The first two pages install what the others need. */
   private static final List<String> PAGES =

@@ -32,7 +32,7 @@ public final class ClassArchive {
         return;
       }
       var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-      var preload = Checkout.file("commands/image/preload").toString();
+      var preload = Checkout.file("image/preload").toString();
       var process =
           new ProcessBuilder(preload, java, TARGET.toString(), ARCHIVE.toString(), JAR.toString())
               .redirectErrorStream(true)

@@ -23,14 +23,14 @@ import java.util.Map;
  */
 public final class ImageTrial {
   /** The image, in the form of {@code docker save}. */
-  private static final Path ARCHIVE = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+  private static final Path ARCHIVE = Checkout.file("image/target/herald-image.tar");
 
   /** The directory in which the image was assembled. The next build removes it. */
   private static final Path BUILD =
       Checkout.file(
-          Checkout.usesNative() ? "commands/target/native/image" : "commands/target/image");
+          Checkout.usesNative() ? "image/target/native" : "image/target/jvm");
 
-  private static final Path ARCHIVED_CLASSES = Checkout.file("commands/image/classes.lst");
+  private static final Path ARCHIVED_CLASSES = Checkout.file("image/classes.lst");
   private static final Path LOGS = Checkout.file("rig/lab/target/image-logs");
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 

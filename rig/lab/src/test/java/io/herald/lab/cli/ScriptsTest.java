@@ -38,7 +38,7 @@ class ScriptsTest {
         List.of(
             "bin",
             ".ci",
-            "commands/image",
+            "image",
             "rig/real-cluster/earlier-image",
             "rig/real-cluster/cilium",
             "rig/real-cluster/conformance",
@@ -48,7 +48,7 @@ class ScriptsTest {
             "rig/real-cluster/programs",
             "rig/real-cluster/ipvs")) {
       try (Stream<Path> files = Files.walk(Checkout.file(directory))) {
-        files.filter(ScriptsTest::isScript).forEach(file -> command.add(file.toString()));
+        files.filter(file -> !file.startsWith(Checkout.file("image/target"))).filter(ScriptsTest::isScript).forEach(file -> command.add(file.toString()));
       }
     }
 
@@ -102,7 +102,7 @@ class ScriptsTest {
     assertThat(all("image: herald-frr:(.*)", "manifests/components/frr-sidecar/frr.yaml"))
         .containsOnly(version);
     assertThat(all("\n(?:appV|v)ersion: (.*)", "manifests/chart/Chart.yaml")).containsOnly(version);
-    assertThat(all("<image>herald:(.*)</image>", "commands/pom.xml")).containsOnly(version);
+    assertThat(all("<image>herald:(.*)</image>", "image/pom.xml")).containsOnly(version);
     assertThat(all("\n## (\\d.*)", "CHANGELOG.md")).startsWith(version);
   }
 
@@ -120,15 +120,15 @@ class ScriptsTest {
   @Test
   void dockerfile_startsTheSpeakerAsTheMavenBuildDoes() throws IOException {
     var dockerfile = read("Dockerfile");
-    var entrypoint = all("<image.entrypoint>([^<]*)<", "commands/pom.xml").get(0);
+    var entrypoint = all("<image.entrypoint>([^<]*)<", "image/pom.xml").get(0);
     var command = new ArrayList<>(List.of(entrypoint.split(",")));
-    command.addAll(all("<arg>([^<]*)</arg>", "commands/pom.xml"));
+    command.addAll(all("<arg>([^<]*)</arg>", "image/pom.xml"));
 
     assertThat(
             dockerfile.substring(dockerfile.indexOf("ENTRYPOINT")).replaceAll("\\]\nCMD \\[", ", "))
         .contains("[\"" + String.join("\", \"", command) + "\"]");
     assertThat(dockerfile)
-        .contains("EXPOSE " + String.join(" ", all("<port>(.*)</port>", "commands/pom.xml")));
+        .contains("EXPOSE " + String.join(" ", all("<port>(.*)</port>", "image/pom.xml")));
   }
 
   private static List<String> all(String pattern, String file) throws IOException {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** The addresses of {@link Target#ROUTED} lose a node with pods, and then get a third next hop. */
 record BgpCase(Workload workload, ChangeCases changes) {
-  static final Path FRR_IMAGE = Checkout.file("cluster-bootstrap/target/herald-frr-image.tar");
+  static final Path FRR_IMAGE = Checkout.file("image/target/herald-frr-image.tar");
 
   private static final String NETWORK4 = "10.99.0.0/24";
   private static final String NETWORK6 = "fd00:99::/112";

@@ -327,7 +327,7 @@ public final class TroubleCommand implements Callable<Integer> {
   }
 
   private Path image() {
-    return image == null ? Checkout.file("cluster-bootstrap/target/herald-image.tar") : image;
+    return image == null ? Checkout.file("image/target/herald-image.tar") : image;
   }
 
   private TroubledCluster startCluster() throws IOException, InterruptedException {

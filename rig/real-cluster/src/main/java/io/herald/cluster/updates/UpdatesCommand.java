@@ -74,7 +74,7 @@ public final class UpdatesCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     var machine = Machine.now();
     var all = new ArrayList<Noticed>();
-    var image = Checkout.file("cluster-bootstrap/target/herald-image.tar");
+    var image = Checkout.file("image/target/herald-image.tar");
     try (var cluster = RealCluster.start(ClusterOptions.usual().withImages(List.of(image)))) {
       cluster.installHerald();
       EchoServices.start(cluster);

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
     description =
         "Records which classes speakers load, an allocator's and ordinary ones, over a life with"
             + " Services, spreading, a dead node and an orderly end, and writes them to"
-            + " commands/image/classes.lst, from which the archive of preloaded classes is"
+            + " image/classes.lst, from which the archive of preloaded classes is"
             + " made. Run it when dependencies change or the footprint grew without a reason.")
 public final class ClassListCommand implements Callable<Integer> {
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(120);

@@ -1,4 +1,4 @@
-package io.herald.commands.image;
+package io.herald.image;
 
 import java.lang.module.ModuleDescriptor;
 import java.util.ArrayDeque;

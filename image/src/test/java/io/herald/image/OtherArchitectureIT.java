@@ -1,4 +1,4 @@
-package io.herald.commands.image;
+package io.herald.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,10 +25,9 @@ class OtherArchitectureIT {
   private static final String SCRIPT =
       """
       work=$1 architecture=$2 emulator=$3 root=$1/root
-      ln -s "$PWD"/target/herald.jar "$PWD"/target/lib "$work/"
-      PRELOAD=no image/assemble "$work" "$architecture" test
+      PRELOAD=no ./assemble ../commands/target "$work" "$architecture" test
       mkdir -p "$root/proc"
-      for layer in system libraries program; do cp -al "$work/image/$layer/." "$root/"; done
+      for layer in system libraries program; do cp -al "$work/jvm/$layer/." "$root/"; done
       cp -r "$emulator" target/test-classes "$root/"
       run() {
         unshare --mount --net --root="$root" --wd=/app --mount-proc "/${emulator##*/}" "$@"
@@ -42,7 +41,7 @@ class OtherArchitectureIT {
   void itsRuntime_loadsEveryNativeLibrary(@TempDir Path work) throws Exception {
     boolean onArm = System.getProperty("os.arch").equals("aarch64");
     Path emulator = Path.of("/usr/bin", onArm ? "qemu-x86_64-static" : "qemu-aarch64-static");
-    Prerequisites.require(Files.exists(Path.of("target/image")), "run bin/image first");
+    Prerequisites.require(Files.exists(Path.of("target/jvm")), "run bin/image first");
     Prerequisites.require(Files.exists(emulator), "install qemu-user-static first");
 
     String output = run(work, onArm ? "amd64" : "arm64", emulator);

@@ -1,4 +1,4 @@
-package io.herald.commands.image;
+package io.herald.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.herald.commands.image;
+package io.herald.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -33,12 +33,13 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @Tag("io")
 class NativeMetadataTest {
-  private static final Path LIBRARIES = Path.of("image/native/libraries");
+  private static final Path LIBRARIES = Path.of("native/libraries");
 
   private static final List<Path> PROGRAM =
       Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
           .filter(part -> !part.endsWith("test-classes") && !part.endsWith("-tests.jar"))
           .map(Path::of)
+          .filter(part -> !part.startsWith(Path.of("target").toAbsolutePath()))
           .toList();
 
   private static NativeMetadata metadata;

@@ -1,4 +1,4 @@
-package io.herald.commands.image;
+package io.herald.image;
 
 import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
@@ -48,7 +48,7 @@ final class NativeMetadata {
    * Reads the program.
    *
    * @param program its jars, or its directories of classes
-   * @param libraries the file {@code commands/image/native/libraries}
+   * @param libraries the file {@code image/native/libraries}
    */
   NativeMetadata(List<Path> program, Path libraries) throws IOException {
     for (String line : Files.readAllLines(libraries)) {
@@ -111,7 +111,7 @@ final class NativeMetadata {
 
   private static IllegalArgumentException unknown(String name) {
     return new IllegalArgumentException(
-        "commands/image/native/libraries names " + name + ", which does not exist");
+        "image/native/libraries names " + name + ", which does not exist");
   }
 
   private void scan(Path root) throws IOException {

@@ -1,4 +1,4 @@
-package io.herald.commands.image;
+package io.herald.image;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;

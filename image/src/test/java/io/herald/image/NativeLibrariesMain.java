@@ -1,4 +1,4 @@
-package io.herald.commands.image;
+package io.herald.image;
 
 import com.sun.jna.NativeLibrary;
 import java.io.IOException;
