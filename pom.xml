@@ -13,6 +13,7 @@
 
   <modules>
     <module>model</module>
+    <module>runtime</module>
     <module>actors</module>
     <module>configuration</module>
     <module>packets</module>
@@ -141,6 +142,11 @@
       <dependency>
         <groupId>io.herald</groupId>
         <artifactId>herald-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-runtime</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

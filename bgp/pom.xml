@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>
+      <artifactId>herald-runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
       <artifactId>herald-actors</artifactId>
     </dependency>
     <dependency>

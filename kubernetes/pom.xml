@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>
+      <artifactId>herald-runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
       <artifactId>herald-model</artifactId>
     </dependency>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>herald-model</artifactId>
-  <description>The data model that all modules share, and small utilities. It does not depend on Akka.</description>
+  <description>The data model that all modules share. It has no mutable state, and does not depend on Akka.</description>
 
   <properties>
     <test.forks>1</test.forks>
@@ -21,19 +21,6 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
       <version>${gson.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.typesafe</groupId>

@@ -29,5 +29,10 @@
       <artifactId>herald-actors</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-runtime</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -20,6 +20,10 @@
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>
+      <artifactId>herald-runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
       <artifactId>herald-cluster-bootstrap</artifactId>
     </dependency>
     <dependency>

@@ -14,7 +14,7 @@ import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.supervision.FailureInterceptor;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.KubernetesApi;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -15,7 +15,7 @@ import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.table.Table;
-import io.herald.model.threads.CpuThrottle;
+import io.herald.runtime.threads.CpuThrottle;
 import io.herald.placement.noderules.NodeRulesAddressTable;
 import io.herald.placement.noderules.VirtualMacRequests;
 import io.herald.placement.spread.SpreadInput;

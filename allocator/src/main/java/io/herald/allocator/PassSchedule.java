@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.allocator.report.StatusReports;
-import io.herald.model.threads.CpuThrottle;
+import io.herald.runtime.threads.CpuThrottle;
 import io.herald.placement.plan.PlacementStart;
 import java.time.Duration;
 

@@ -18,7 +18,7 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

@@ -15,7 +15,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.CheckReport.Result;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.herald.bgp;
 
 import io.herald.bgp.Frr.Refusal;
 import io.herald.model.routing.NodeRouting;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.routing.NodeRouting;
 import io.herald.model.routing.Route;
-import io.herald.model.threads.CpuThrottle;
+import io.herald.runtime.threads.CpuThrottle;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

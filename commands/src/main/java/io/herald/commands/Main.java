@@ -2,7 +2,7 @@ package io.herald.commands;
 
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.kubernetes.client.KubectlProxy;
-import io.herald.model.runtime.RuntimeKind;
+import io.herald.runtime.RuntimeKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

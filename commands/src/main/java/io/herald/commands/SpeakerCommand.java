@@ -4,7 +4,7 @@ import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.commands.cli.Version;
 import io.herald.model.problem.Problem;
-import io.herald.model.runtime.RuntimeKind;
+import io.herald.runtime.RuntimeKind;
 import io.herald.speaker.HeapTrimmer;
 import io.herald.speaker.SpeakerProcess;
 import io.herald.speaker.logs.Logs;

@@ -5,7 +5,7 @@ import io.herald.dynamicpools.prefix.PrefixWatch;
 import io.herald.dynamicpools.prefix.RouterAdvertisement;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
-import io.herald.model.threads.ThrottledErrorLog;
+import io.herald.runtime.threads.ThrottledErrorLog;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.ConfigFactory;
 import io.herald.commands.HeraldCommand;
-import io.herald.model.libc.Libc;
+import io.herald.runtime.libc.Libc;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.StateDocument;
 import io.kubernetes.client.custom.IntOrString;

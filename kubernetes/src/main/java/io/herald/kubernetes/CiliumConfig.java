@@ -5,7 +5,7 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.model.json.Json;
 import io.herald.model.report.CiliumReport.Mode;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,6 +1,6 @@
 package io.herald.speaker;
 
-import io.herald.model.threads.Loop;
+import io.herald.runtime.threads.Loop;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

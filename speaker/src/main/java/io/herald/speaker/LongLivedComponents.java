@@ -24,7 +24,7 @@ import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.api.EventReason;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import io.herald.packets.link.RawSyns;
 import io.herald.speaker.adapters.GatewayNetwork;
 import io.herald.speaker.adapters.InMemoryAddressWire;

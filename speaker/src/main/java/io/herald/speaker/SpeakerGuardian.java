@@ -39,7 +39,7 @@ import io.herald.model.json.Records;
 import io.herald.model.report.CiliumReport;
 import io.herald.model.state.StateDocument.UnreachableMember;
 import io.herald.model.state.StateSection;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.herald.packets.capture.PolledCaptures;
 import io.herald.speaker.Relays.CheckRelay;
 import io.herald.speaker.Relays.EvidenceRelay;

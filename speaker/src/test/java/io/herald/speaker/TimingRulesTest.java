@@ -227,11 +227,11 @@ class TimingRulesTest {
     return check(
         before(
             constant("health.heartbeat.HeartbeatSettings.IDLE_INTERVAL").times(3),
-            constant("model.nodes.HeartbeatTrust.RECENT"),
+            constant("actors.nodes.HeartbeatTrust.RECENT"),
             "Two lost heartbeats between idle peers do not make a member silent."),
         before(
             setting("liveness.hello-interval"),
-            constant("model.nodes.HeartbeatTrust.RECENT"),
+            constant("actors.nodes.HeartbeatTrust.RECENT"),
             "A live member never counts as silent, even with the longest heartbeat interval."),
         before(
             constant("bootstrap.downing.Downing.TICK"),

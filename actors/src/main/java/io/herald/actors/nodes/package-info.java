@@ -1,4 +1,4 @@
-/** Distributes the state of the other nodes to the actors of one speaker. */
+/** Shares one speaker's knowledge of the other nodes among its actors. */
 @NullMarked
 package io.herald.actors.nodes;
 

@@ -5,7 +5,7 @@ import akka.actor.setup.Setup;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import io.herald.model.net.IpAddress;
-import io.herald.model.nodes.HeartbeatTrust;
+import io.herald.actors.nodes.HeartbeatTrust;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -3,7 +3,7 @@ package io.herald.announcer.arpndp;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
-import io.herald.model.threads.TokenBucket;
+import io.herald.runtime.threads.TokenBucket;
 import io.herald.packets.frame.ArpPacket;
 import io.herald.packets.frame.EthernetFrame;
 import io.herald.packets.frame.NeighborAdvertisement;

@@ -2,7 +2,7 @@ package io.herald.bootstrap.connections;
 
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.setup.Setup;
-import io.herald.model.threads.TokenBucket;
+import io.herald.runtime.threads.TokenBucket;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;

@@ -1,6 +1,6 @@
 package io.herald.bootstrap.downing;
 
-import io.herald.model.nodes.HeartbeatTrust;
+import io.herald.actors.nodes.HeartbeatTrust;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

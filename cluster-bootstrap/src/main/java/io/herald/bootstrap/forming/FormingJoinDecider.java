@@ -17,7 +17,7 @@ import io.herald.actors.replication.Members;
 import io.herald.bootstrap.BootstrapSettings;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.Hosts;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;

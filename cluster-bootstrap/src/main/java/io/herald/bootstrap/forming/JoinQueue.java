@@ -11,7 +11,7 @@ import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.forming.QueueRule.State;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.Hosts;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.herald.health.probe.TcpProbe;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

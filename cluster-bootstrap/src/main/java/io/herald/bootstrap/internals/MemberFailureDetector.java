@@ -11,7 +11,7 @@ import com.typesafe.config.Config;
 import io.herald.actors.replication.Members;
 import io.herald.actors.replication.TrustSetup;
 import io.herald.model.net.IpAddress;
-import io.herald.model.nodes.HeartbeatTrust;
+import io.herald.actors.nodes.HeartbeatTrust;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;

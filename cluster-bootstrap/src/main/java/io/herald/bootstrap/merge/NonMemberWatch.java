@@ -15,7 +15,7 @@ import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.problem.Problem;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.herald.bootstrap.forming.FormingRule;
 import io.herald.bootstrap.forming.QueueRule;
 import io.herald.bootstrap.merge.Gossip.Status;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
-import io.herald.model.nodes.HeartbeatTrust;
+import io.herald.actors.nodes.HeartbeatTrust;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.HashMap;

@@ -10,7 +10,7 @@ import io.herald.kubernetes.pods.PodList;
 import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.StateDocument;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerView;

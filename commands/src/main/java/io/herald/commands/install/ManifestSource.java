@@ -1,7 +1,7 @@
 package io.herald.commands.install;
 
 import io.herald.commands.cli.Version;
-import io.herald.model.runtime.RuntimeKind;
+import io.herald.runtime.RuntimeKind;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileSystem;

@@ -14,7 +14,7 @@ import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.StrictOption;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
-import io.herald.model.runtime.RuntimeKind;
+import io.herald.runtime.RuntimeKind;
 import io.herald.model.state.AllocatorSection;
 import io.herald.model.state.FailedNode;
 import io.herald.speaker.status.ClusterProblems;

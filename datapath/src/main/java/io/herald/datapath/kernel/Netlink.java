@@ -1,11 +1,11 @@
 package io.herald.datapath.kernel;
 
-import static io.herald.model.libc.Libc.AF_NETLINK;
-import static io.herald.model.libc.Libc.SOCK_CLOEXEC;
-import static io.herald.model.libc.Libc.SOCK_RAW;
+import static io.herald.runtime.libc.Libc.AF_NETLINK;
+import static io.herald.runtime.libc.Libc.SOCK_CLOEXEC;
+import static io.herald.runtime.libc.Libc.SOCK_RAW;
 
 import com.sun.jna.LastErrorException;
-import io.herald.model.libc.Libc;
+import io.herald.runtime.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -18,7 +18,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

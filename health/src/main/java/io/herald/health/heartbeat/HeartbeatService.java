@@ -2,9 +2,9 @@ package io.herald.health.heartbeat;
 
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.IpAddress;
-import io.herald.model.nodes.HeartbeatTrust;
-import io.herald.model.threads.Progress;
-import io.herald.model.threads.ThrottledErrorLog;
+import io.herald.actors.nodes.HeartbeatTrust;
+import io.herald.runtime.threads.Progress;
+import io.herald.runtime.threads.ThrottledErrorLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;

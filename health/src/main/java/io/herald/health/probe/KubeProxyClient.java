@@ -2,7 +2,7 @@ package io.herald.health.probe;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

@@ -5,7 +5,7 @@ import io.herald.model.report.CiliumReport;
 import io.herald.model.report.CiliumReport.Agent;
 import io.herald.model.report.CiliumReport.Mode;
 import io.herald.model.report.ServiceProxies.Proxy;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.herald.health.probe;
 
 import io.herald.health.liveness.KubeletResult;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -35,7 +35,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;

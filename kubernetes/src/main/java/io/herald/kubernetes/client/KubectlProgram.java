@@ -1,6 +1,6 @@
 package io.herald.kubernetes.client;
 
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;

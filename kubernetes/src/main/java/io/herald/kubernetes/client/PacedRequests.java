@@ -1,6 +1,6 @@
 package io.herald.kubernetes.client;
 
-import io.herald.model.threads.CpuThrottle;
+import io.herald.runtime.threads.CpuThrottle;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -11,7 +11,7 @@ import io.herald.model.api.Event;
 import io.herald.model.api.PodWithdrawal.Outcome;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Instant;

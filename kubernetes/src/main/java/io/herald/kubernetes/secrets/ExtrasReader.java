@@ -12,7 +12,7 @@ import io.herald.model.api.ExtrasAnswer;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.json.Json;
 import io.herald.model.meta.ObjectRef;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.util.Map;
 import java.util.Optional;

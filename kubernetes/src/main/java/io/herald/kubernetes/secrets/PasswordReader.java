@@ -7,7 +7,7 @@ import io.herald.kubernetes.client.Timeouts;
 import io.herald.model.api.PasswordAnswer;
 import io.herald.model.config.BgpPeer.Authentication.Password;
 import io.herald.model.json.Json;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

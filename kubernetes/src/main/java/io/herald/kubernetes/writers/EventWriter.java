@@ -10,7 +10,7 @@ import io.herald.kubernetes.client.PacedRequests;
 import io.herald.kubernetes.client.Timeouts;
 import io.herald.model.api.Event;
 import io.herald.model.meta.ObjectRef;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,7 +9,7 @@ import io.herald.kubernetes.client.FencedWrites;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.herald.packets.capture;
 
-import static io.herald.model.libc.Libc.SOCK_CLOEXEC;
+import static io.herald.runtime.libc.Libc.SOCK_CLOEXEC;
 
 import com.sun.jna.LastErrorException;
-import io.herald.model.libc.Libc;
+import io.herald.runtime.libc.Libc;
 import io.herald.model.plan.ProbeTarget;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

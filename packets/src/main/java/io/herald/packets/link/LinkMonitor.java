@@ -1,7 +1,7 @@
 package io.herald.packets.link;
 
-import io.herald.model.threads.Loop;
-import io.herald.model.threads.Progress;
+import io.herald.runtime.threads.Loop;
+import io.herald.runtime.threads.Progress;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

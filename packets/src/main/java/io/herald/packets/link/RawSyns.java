@@ -1,7 +1,7 @@
 package io.herald.packets.link;
 
 import com.sun.jna.LastErrorException;
-import io.herald.model.libc.Libc;
+import io.herald.runtime.libc.Libc;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.net.TcpConnection;

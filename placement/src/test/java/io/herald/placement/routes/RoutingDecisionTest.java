@@ -18,7 +18,7 @@ import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.Pools;
-import io.herald.model.threads.CpuThrottle;
+import io.herald.runtime.threads.CpuThrottle;
 import io.herald.placement.owners.PlacementSettings;
 import io.herald.placement.owners.Unannounced;
 import io.herald.placement.owners.Unannounced.Cause;

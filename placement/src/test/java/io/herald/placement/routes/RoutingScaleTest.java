@@ -16,7 +16,7 @@ import io.herald.model.testing.FrameSize;
 import io.herald.model.testing.Peers;
 import io.herald.model.testing.Pools;
 import io.herald.model.testing.ServiceBuilder;
-import io.herald.model.threads.CpuThrottle;
+import io.herald.runtime.threads.CpuThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.herald.health.NodeChecks;
 import io.herald.health.NodeFailureDetector;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;

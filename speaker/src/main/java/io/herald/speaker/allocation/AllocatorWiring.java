@@ -19,7 +19,7 @@ import io.herald.model.api.WriteProblem;
 import io.herald.model.json.Records;
 import io.herald.model.state.StateDocument.WriteFault;
 import io.herald.model.state.StateSection;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.herald.placement.spread.SpreadSettings;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.metrics.ApiTraffic;

@@ -4,7 +4,7 @@ import io.herald.kubernetes.KubernetesConnection;
 import io.herald.model.api.Event;
 import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.herald.speaker.allocation.AllocatorWiring;
 import io.herald.speaker.settings.Settings;
 

@@ -8,7 +8,7 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.DataPlane;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

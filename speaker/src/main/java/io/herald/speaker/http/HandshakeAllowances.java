@@ -1,6 +1,6 @@
 package io.herald.speaker.http;
 
-import io.herald.model.threads.TokenBucket;
+import io.herald.runtime.threads.TokenBucket;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;

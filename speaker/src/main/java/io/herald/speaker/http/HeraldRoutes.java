@@ -28,7 +28,7 @@ import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.StateSection;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.herald.speaker.metrics.Exposition;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Collections;

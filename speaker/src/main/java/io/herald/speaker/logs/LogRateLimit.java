@@ -4,7 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
-import io.herald.model.threads.TokenBucket;
+import io.herald.runtime.threads.TokenBucket;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.herald.speaker.metrics;
 
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.model.runtime.RuntimeKind;
+import io.herald.runtime.RuntimeKind;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.herald.kubernetes.pods.PodList;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import io.herald.model.state.StateDocument;
 import io.herald.model.state.StateSection;
 import io.herald.speaker.status.ClusterProblems;

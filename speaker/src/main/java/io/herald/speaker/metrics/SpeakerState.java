@@ -9,7 +9,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.routing.RoutedAddress;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import akka.Done;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.datapath.NodeRules;
 import io.herald.kubernetes.pods.StopReason;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.herald.speaker.settings.Settings;
 import java.io.IOException;
 import java.util.Optional;

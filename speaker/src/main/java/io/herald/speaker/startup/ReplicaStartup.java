@@ -25,7 +25,7 @@ import io.herald.health.NodeFailureDetector;
 import io.herald.health.peers.SecretAgreement;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -9,7 +9,7 @@ import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.model.json.Records;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.startup.TrialRecord.Parts;

@@ -1,7 +1,7 @@
 package io.herald.speaker.status;
 
 import io.herald.model.problem.Problem;
-import io.herald.model.runtime.RuntimeKind;
+import io.herald.runtime.RuntimeKind;
 import io.herald.model.state.StateDocument;
 import java.util.List;
 import java.util.Optional;

@@ -36,7 +36,7 @@ import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import io.herald.model.state.StateDocument;
 import io.herald.model.state.StateSection;
 import io.herald.placement.owners.Unannounced;

@@ -32,7 +32,7 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import io.herald.placement.owners.Unannounced;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;

@@ -9,7 +9,7 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import io.herald.model.state.ReportEntry;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.http.StateSections;

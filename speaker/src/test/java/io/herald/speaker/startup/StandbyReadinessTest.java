@@ -16,7 +16,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.model.state.ClusterState;
+import io.herald.actors.replication.ClusterState;
 import io.herald.speaker.SpeakerThread;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.testing.Loopback;

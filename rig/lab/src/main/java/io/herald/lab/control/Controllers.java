@@ -3,7 +3,7 @@ package io.herald.lab.control;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.kubeproxy.KubeProxy;
 import io.herald.lab.node.Node;
-import io.herald.model.threads.CpuThrottle;
+import io.herald.runtime.threads.CpuThrottle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.herald.lab.network.ConntrackTable;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.node.Node;
-import io.herald.model.threads.CpuThrottle;
+import io.herald.runtime.threads.CpuThrottle;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

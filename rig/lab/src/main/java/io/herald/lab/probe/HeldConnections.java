@@ -1,7 +1,7 @@
 package io.herald.lab.probe;
 
 import io.herald.lab.network.Host;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

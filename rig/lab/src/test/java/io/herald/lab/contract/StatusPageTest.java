@@ -36,6 +36,7 @@ class StatusPageTest {
     for (var module :
         List.of(
             "model",
+            "runtime",
             "actors",
             "configuration",
             "packets",

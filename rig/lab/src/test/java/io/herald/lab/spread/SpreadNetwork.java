@@ -6,7 +6,7 @@ import io.herald.lab.network.Namespaces;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
-import io.herald.model.threads.Threads;
+import io.herald.runtime.threads.Threads;
 import io.herald.packets.frame.Endpoint;
 import io.herald.packets.frame.TcpSegment;
 import java.io.EOFException;

@@ -1,4 +1,4 @@
-package io.herald.model.threads;
+package io.herald.runtime.threads;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.herald.model.nodes;
+package io.herald.actors.nodes;
 
 import io.herald.model.net.IpAddress;
 import java.time.Duration;

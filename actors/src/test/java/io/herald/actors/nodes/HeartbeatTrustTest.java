@@ -1,4 +1,4 @@
-package io.herald.model.nodes;
+package io.herald.actors.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 /** Bindings for the functions of the C library that Java does not offer. */
 @NullMarked
-package io.herald.model.libc;
+package io.herald.runtime.libc;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.herald.model.threads;
+package io.herald.runtime.threads;
 
 /**
  * A token bucket, which limits the rate of some work and allows short bursts. It starts full. Times

@@ -1,4 +1,4 @@
-package io.herald.model.threads;
+package io.herald.runtime.threads;
 
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

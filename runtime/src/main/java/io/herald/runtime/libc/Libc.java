@@ -1,4 +1,4 @@
-package io.herald.model.libc;
+package io.herald.runtime.libc;
 
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;

@@ -1,4 +1,4 @@
-package io.herald.model.state;
+package io.herald.actors.replication;
 
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;

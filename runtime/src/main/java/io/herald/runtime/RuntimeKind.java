@@ -1,4 +1,4 @@
-package io.herald.model.runtime;
+package io.herald.runtime;
 
 import java.util.Locale;
 

@@ -1,4 +1,4 @@
-package io.herald.model.threads;
+package io.herald.runtime.threads;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;

@@ -1,4 +1,4 @@
-package io.herald.model.threads;
+package io.herald.runtime.threads;
 
 import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
