@@ -43,7 +43,7 @@ final class ProbeHistory {
    */
   private static final int MANY_REFUSALS = 5;
 
-  private final ReachHistory pods = new ReachHistory();
+  private ReachHistory pods = ReachHistory.EMPTY;
 
   /**
    * The results of the last {@link Integer#SIZE} probes, one bit each, with the latest in the
@@ -88,7 +88,7 @@ final class ProbeHistory {
    * @param remote whether the answer comes from a pod on another node than the probed one
    */
   void answered(long at, boolean forwarded, boolean remote) {
-    pods.answered(remote);
+    pods = pods.withAnswer(remote);
     add(0);
     // Count the separate runs of misses. The left shift moves each result onto the next older one,
     // so the expression keeps a miss only if the probe after it was answered. That leaves one bit
@@ -130,7 +130,7 @@ final class ProbeHistory {
   }
 
   void missed(long at) {
-    pods.missed();
+    pods = pods.withMiss();
     add(1);
     // Count the miss toward a silence only if no newer probe has been answered. A probe times out
     // after ForwardingProber.TIMEOUT, by which time the answers to later probes may have arrived.

@@ -1,13 +1,15 @@
 package io.herald.model.report;
 
+import java.util.stream.Stream;
+import java.util.List;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Keeps the results of the last {@link #WINDOW} probes of one Service through one node, and
- * classifies them as a {@link PodReach}. Not thread-safe.
+ * Holds the results of the last {@link #WINDOW} probes of one Service through one node, and
+ * classifies them as a {@link PodReach}.
  */
 public final class ReachHistory {
   /**
@@ -41,32 +43,38 @@ public final class ReachHistory {
     REMOTE
   }
 
+  /** The history before the first probe. */
+  public static final ReachHistory EMPTY = new ReachHistory(List.of(), false);
+
   /** The results of the most recent probes, with the latest first. */
-  private final Deque<Probe> window = new ArrayDeque<>();
+  private final List<Probe> window;
 
-  private boolean lossy;
+  private final boolean lossy;
 
-  /**
-   * Records that a probe was answered, either by a pod on another node or by a pod on the probed
-   * node.
-   */
-  public void answered(boolean fromOtherNode) {
-    add(fromOtherNode ? Probe.REMOTE : Probe.LOCAL);
-  }
-
-  public void missed() {
-    add(Probe.MISSED);
-  }
-
-  private void add(Probe probe) {
-    window.addFirst(probe);
-    if (window.size() > WINDOW) {
-      window.removeLast();
-    }
+  private ReachHistory(List<Probe> window, boolean wasLossy) {
+    this.window = window;
     lossy =
         window.size() == WINDOW
             && !window.contains(Probe.REMOTE)
-            && misses() >= (lossy ? MISSES_TO_CONTINUE : MISSES_TO_BEGIN);
+            && misses() >= (wasLossy ? MISSES_TO_CONTINUE : MISSES_TO_BEGIN);
+  }
+
+  /**
+   * Returns the history after a probe was answered, either by a pod on another node or by a pod on
+   * the probed node.
+   */
+  public ReachHistory withAnswer(boolean fromOtherNode) {
+    return with(fromOtherNode ? Probe.REMOTE : Probe.LOCAL);
+  }
+
+  /** Returns the history after a probe went unanswered. */
+  public ReachHistory withMiss() {
+    return with(Probe.MISSED);
+  }
+
+  private ReachHistory with(Probe probe) {
+    return new ReachHistory(
+        Stream.concat(Stream.of(probe), window.stream()).limit(WINDOW).toList(), lossy);
   }
 
   private int misses() {

@@ -27,12 +27,12 @@ class ReachHistoryTest {
     "--LLLLLLLLLL, local"
   })
   void reach_followsTheLastTenProbes(String probes, String expected) {
-    ReachHistory history = new ReachHistory();
+    ReachHistory history = ReachHistory.EMPTY;
     for (int i = 0; i < probes.length(); i++) {
       if (probes.charAt(i) == '-') {
-        history.missed();
+        history = history.withMiss();
       } else {
-        history.answered(probes.charAt(i) == 'R');
+        history = history.withAnswer(probes.charAt(i) == 'R');
       }
     }
     assertThat(history.reach().map(PodReach::label).orElse("none")).isEqualTo(expected);

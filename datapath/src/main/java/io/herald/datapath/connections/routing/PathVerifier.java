@@ -163,11 +163,11 @@ public final class PathVerifier {
               .map(ObservedProbe::stage)
               .collect(Collectors.toSet());
       ReachHistory history =
-          podHistories.computeIfAbsent(probe.address(), unused -> new ReachHistory());
+          podHistories.getOrDefault(probe.address(), ReachHistory.EMPTY);
       if (stages.contains(Stage.LOCAL_POD) || stages.contains(Stage.REMOTE_POD)) {
-        history.answered(stages.contains(Stage.REMOTE_POD));
+        podHistories.put(probe.address(), history.withAnswer(stages.contains(Stage.REMOTE_POD)));
       } else {
-        history.missed();
+        podHistories.put(probe.address(), history.withMiss());
       }
     }
     podHistories.keySet().retainAll(plan.pods().stream().map(PathProbe::address).toList());

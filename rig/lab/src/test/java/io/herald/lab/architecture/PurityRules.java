@@ -1,5 +1,9 @@
 package io.herald.lab.architecture;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.core.domain.properties.HasModifiers.Predicates.modifier;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -31,6 +35,8 @@ import java.time.Instant;
 final class PurityRules {
 
   private PurityRules() {}
+
+  private static final String MODEL = "io.herald.model..";
 
   private static final String[] DECISIONS = {
     "io.herald.model.config..",
@@ -86,6 +92,52 @@ final class PurityRules {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("java.util.concurrent..")
+          .orShould()
+          .dependOnClassesThat()
+          .areAssignableTo(Thread.class);
+
+  /**
+   * No public type of the model can be changed. Package-private classes may have variables, because
+   * they only hold the intermediate results of one call.
+   */
+  @ArchTest
+  static final ArchRule model_hasOnlyFinalFields =
+      fields()
+          .that()
+          .areDeclaredInClassesThat(resideInAPackage(MODEL).and(modifier(JavaModifier.PUBLIC)))
+          .should()
+          .beFinal();
+
+  /** An instance method without a result could only change a collection in a final field. */
+  @ArchTest
+  static final ArchRule model_hasNoMutators =
+      noMethods()
+          .that()
+          .areDeclaredInClassesThat(resideInAPackage(MODEL).and(modifier(JavaModifier.PUBLIC)))
+          .and()
+          .areNotStatic()
+          .and()
+          .areNotPrivate()
+          .should()
+          .haveRawReturnType(void.class);
+
+  /** {@code Interner} is the exception, because its cache changes no result. */
+  @ArchTest
+  static final ArchRule model_needsNoLocks =
+      noMethods()
+          .that()
+          .areDeclaredInClassesThat(resideInAPackage(MODEL).and(not(simpleName("Interner"))))
+          .should()
+          .haveModifier(JavaModifier.SYNCHRONIZED);
+
+  @ArchTest
+  static final ArchRule model_usesNoThreads =
+      noClasses()
+          .that()
+          .resideInAPackage(MODEL)
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("java.util.concurrent..")
           .orShould()
           .dependOnClassesThat()
           .areAssignableTo(Thread.class);
