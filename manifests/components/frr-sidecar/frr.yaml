@@ -14,7 +14,7 @@ spec:
         # zebra tracks the node's interfaces and routes, and relays messages between bgpd and bfdd. It installs only the
         # routes that bgpextras accepts. -K and -r keep it from deleting the routes of another FRR on the node.
         - name: zebra
-          image: herald-frr:0.7.0
+          image: herald-frr:0.8.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/zebra, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -K2000000000, -r]
           # Delay the shutdown, so that the speaker, which stops at the same time, can withdraw its routes if it will not be
@@ -46,7 +46,7 @@ spec:
               mountPath: /var/tmp
         # bgpd runs the BGP sessions. It only makes outgoing connections, so port 179 stays free on the node.
         - name: bgpd
-          image: herald-frr:0.7.0
+          image: herald-frr:0.8.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/bgpd, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -p, "0"]
           # bgpd must stop after zebra. Otherwise zebra would delete all BGP routes of the node, even those of another FRR.
@@ -77,7 +77,7 @@ spec:
               mountPath: /var/tmp
         # bfdd runs BFD for each BGPPeer that names a BFDProfile, on UDP ports 3784, 3785 and 4784. It also binds port 7784.
         - name: bfdd
-          image: herald-frr:0.7.0
+          image: herald-frr:0.8.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/bfdd, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout]
           lifecycle:
@@ -108,7 +108,7 @@ spec:
         # mgmtd passes Herald's configuration on to zebra, such as the router advertisement lifetime of 0, which keeps other
         # hosts from using the node as their default router.
         - name: mgmtd
-          image: herald-frr:0.7.0
+          image: herald-frr:0.8.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/mgmtd, -u, root, -g, root, -P, "0", --log, stdout]
           resources:

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("tools")
 final class ChartTest {
   private static final String FOLDER = Checkout.file("rig/real-cluster/target").toString();
-  private static final String FILE = FOLDER + "/herald-0.7.0.tgz";
+  private static final String FILE = FOLDER + "/herald-0.8.0.tgz";
   private static Kubectl helm;
 
   @BeforeAll
@@ -259,7 +259,7 @@ final class ChartTest {
       delimiter = '|',
       textBlock =
           """
-      speaker.image.repository=r.example:5000/herald | DaemonSet | containers/0/image | "r.example:5000/herald:0.7.0"
+      speaker.image.repository=r.example:5000/herald | DaemonSet | containers/0/image | "r.example:5000/herald:0.8.0"
       speaker.image.tag=1.2.3 | DaemonSet | containers/0/image | "herald:1.2.3"
       speaker.image.pullPolicy=Always | DaemonSet | containers/0/imagePullPolicy | "Always"
       speaker.frr.enabled=true,speaker.frr.image.tag=1.2.3 | DaemonSet | containers/1/image | "herald-frr:1.2.3"
@@ -332,8 +332,8 @@ final class ChartTest {
     var images =
         find(made, "DaemonSet").at("/spec/template/spec/containers").findValuesAsText("image");
     var built = Json.YAML.readTree(base.toFile()).findValuesAsText("image").get(0);
-    assertThat(built).startsWith("herald:0.7.0-");
-    assertThat(images).contains(built, "herald-frr:0.7.0").hasSizeGreaterThan(2);
+    assertThat(built).startsWith("herald:0.8.0-");
+    assertThat(images).contains(built, "herald-frr:0.8.0").hasSizeGreaterThan(2);
     assertThat(file).endsWith("/" + built.replace(':', '-') + ".tgz");
   }
 

@@ -49,7 +49,7 @@ class InstallIT {
       sed -i 's/image: herald:.*/image: herald:1.2.3/' target/manifests/base/daemonset.yaml
       echo '{"architecture":"amd64"}' >config.json
       for image in herald herald-frr; do
-        echo '[{"RepoTags":["'$image':0.7.0"]}]' >manifest.json
+        echo '[{"RepoTags":["'$image':0.8.0"]}]' >manifest.json
         tar -cf image/target/$image-image.tar config.json manifest.json
       done
       echo '{"architecture":"arm64"}' >config.json
@@ -185,7 +185,7 @@ class InstallIT {
     assertThat(succeed("bin/load --built --ssh k3s,root@two"))
         .containsSubsequence(
             "ssh k3s", "k3s ctr --namespace k8s.io images import -", "ssh root@two")
-        .contains("[\"localhost/herald:1.2.3\",\"herald:0.7.0\"]");
+        .contains("[\"localhost/herald:1.2.3\",\"herald:0.8.0\"]");
     assertThat(succeed("bin/load --built --kind test"))
         .contains("kind load image-archive --name test ");
     assertThat(succeed("bin/load --built --registry registry.invalid:5000/team/ --insecure"))
@@ -543,7 +543,7 @@ class InstallIT {
 
     assertThat(fail(1, "bin/install"))
         .contains("herald-system/speaker was installed in another way");
-    assertThat(kubectl(IMAGES)).isEqualTo("herald:0.7.0");
+    assertThat(kubectl(IMAGES)).isEqualTo("herald:0.8.0");
     succeed("bin/install --force");
     assertThat(kubectl(IMAGES)).isEqualTo("registry.invalid/herald:1.2.3");
   }
