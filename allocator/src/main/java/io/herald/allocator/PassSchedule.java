@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.allocator.report.StatusReports;
-import io.herald.runtime.threads.CpuThrottle;
 import io.herald.placement.plan.PlacementStart;
+import io.herald.runtime.threads.CpuThrottle;
 import java.time.Duration;
 
 /**

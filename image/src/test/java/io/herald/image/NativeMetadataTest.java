@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.ConfigFactory;
 import io.herald.commands.HeraldCommand;
-import io.herald.runtime.libc.Libc;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.StateDocument;
+import io.herald.runtime.libc.Libc;
 import io.kubernetes.client.custom.IntOrString;
 import io.kubernetes.client.openapi.models.V1ServicePort;
 import java.io.File;

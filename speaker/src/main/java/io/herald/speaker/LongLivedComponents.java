@@ -1,5 +1,6 @@
 package io.herald.speaker;
 
+import io.herald.actors.replication.ClusterState;
 import io.herald.allocator.AllocatorHealth;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.announcer.wire.Wire;
@@ -24,7 +25,6 @@ import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.api.EventReason;
 import io.herald.model.nodes.NodeView;
-import io.herald.actors.replication.ClusterState;
 import io.herald.packets.link.RawSyns;
 import io.herald.speaker.adapters.GatewayNetwork;
 import io.herald.speaker.adapters.InMemoryAddressWire;

@@ -1,5 +1,6 @@
 package io.herald.bootstrap.merge;
 
+import io.herald.actors.nodes.HeartbeatTrust;
 import io.herald.bootstrap.downing.DowningRule;
 import io.herald.bootstrap.downing.DowningRule.Allocator;
 import io.herald.bootstrap.downing.DowningRule.Stage;
@@ -7,7 +8,6 @@ import io.herald.bootstrap.forming.FormingRule;
 import io.herald.bootstrap.forming.QueueRule;
 import io.herald.bootstrap.merge.Gossip.Status;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
-import io.herald.actors.nodes.HeartbeatTrust;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.herald.health.heartbeat;
 
+import io.herald.actors.nodes.HeartbeatTrust;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.IpAddress;
-import io.herald.actors.nodes.HeartbeatTrust;
 import io.herald.runtime.threads.Progress;
 import io.herald.runtime.threads.ThrottledErrorLog;
 import java.io.IOException;

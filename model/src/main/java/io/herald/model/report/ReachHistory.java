@@ -1,11 +1,9 @@
 package io.herald.model.report;
 
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Holds the results of the last {@link #WINDOW} probes of one Service through one node, and

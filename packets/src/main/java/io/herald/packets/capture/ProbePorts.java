@@ -3,8 +3,8 @@ package io.herald.packets.capture;
 import static io.herald.runtime.libc.Libc.SOCK_CLOEXEC;
 
 import com.sun.jna.LastErrorException;
-import io.herald.runtime.libc.Libc;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.runtime.libc.Libc;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package io.herald.packets.link;
 
 import com.sun.jna.LastErrorException;
-import io.herald.runtime.libc.Libc;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.net.TcpConnection;
@@ -9,6 +8,7 @@ import io.herald.model.plan.ProbeTarget;
 import io.herald.packets.frame.Endpoint;
 import io.herald.packets.frame.EthernetFrame;
 import io.herald.packets.frame.TcpSegment;
+import io.herald.runtime.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

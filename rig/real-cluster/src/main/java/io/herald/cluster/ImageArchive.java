@@ -3,7 +3,9 @@ package io.herald.cluster;
 import io.herald.lab.apiserver.json.Json;
 import java.nio.file.Path;
 
-/** Reads the image archives that {@code bin/image} and {@code rig/real-cluster/earlier-image} build. */
+/**
+ * Reads the image archives that {@code bin/image} and {@code rig/real-cluster/earlier-image} build.
+ */
 public final class ImageArchive {
   private ImageArchive() {}
 

@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The programs of a Kubernetes cluster, which {@code rig/real-cluster/programs/install} provides. */
+/**
+ * The programs of a Kubernetes cluster, which {@code rig/real-cluster/programs/install} provides.
+ */
 public final class Programs {
   private Programs() {}
 

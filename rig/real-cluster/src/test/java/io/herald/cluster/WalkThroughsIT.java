@@ -62,7 +62,8 @@ class WalkThroughsIT {
     Prerequisites.require(
         Chart.run("sh", "-c", "command -v micromamba").succeeded(), "needs micromamba");
     var traefik = folder.resolve("traefik.tar");
-    Chart.run(Checkout.file("rig/real-cluster/examples/traefik-image").toString(), traefik.toString())
+    Chart.run(
+            Checkout.file("rig/real-cluster/examples/traefik-image").toString(), traefik.toString())
         .orThrow("making Traefik's image");
 
     var images = List.of(TestCluster.IMAGE, FRR, traefik);

@@ -1,6 +1,7 @@
 package io.herald.speaker.adapters;
 
 import akka.actor.typed.ActorRef;
+import io.herald.actors.replication.ClusterState;
 import io.herald.actors.replication.ReplicationActors;
 import io.herald.announcer.ControllerCommand;
 import io.herald.bootstrap.forming.KnownSpeakers;
@@ -10,7 +11,6 @@ import io.herald.health.NodeChecks;
 import io.herald.health.NodeFailureDetector;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
-import io.herald.actors.replication.ClusterState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,5 +1,6 @@
 package io.herald.speaker.events;
 
+import io.herald.actors.replication.ClusterState;
 import io.herald.announcer.AnnouncerListener;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
@@ -8,7 +9,6 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.DataPlane;
-import io.herald.actors.replication.ClusterState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

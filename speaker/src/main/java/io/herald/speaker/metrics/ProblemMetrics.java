@@ -2,12 +2,12 @@ package io.herald.speaker.metrics;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.herald.actors.replication.ClusterState;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import io.herald.actors.replication.ClusterState;
 import io.herald.model.state.StateDocument;
 import io.herald.model.state.StateSection;
 import io.herald.speaker.status.ClusterProblems;

@@ -1,5 +1,6 @@
 package io.herald.speaker.metrics;
 
+import io.herald.actors.replication.ClusterState;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.announcer.AnnouncerListener;
 import io.herald.announcer.takeover.AnnouncedAddress;
@@ -9,7 +10,6 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.routing.RoutedAddress;
-import io.herald.actors.replication.ClusterState;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

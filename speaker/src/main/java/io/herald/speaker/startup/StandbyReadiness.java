@@ -1,8 +1,8 @@
 package io.herald.speaker.startup;
 
+import io.herald.actors.replication.ClusterState;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.PlanVersion;
-import io.herald.actors.replication.ClusterState;
 import io.herald.speaker.http.StateRegistry;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.herald.speaker.status;
 
 import io.herald.model.problem.Problem;
-import io.herald.runtime.RuntimeKind;
 import io.herald.model.state.StateDocument;
+import io.herald.runtime.RuntimeKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,6 +2,7 @@ package io.herald.speaker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.replication.ClusterState;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
@@ -36,7 +37,6 @@ import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.actors.replication.ClusterState;
 import io.herald.model.state.StateDocument;
 import io.herald.model.state.StateSection;
 import io.herald.placement.owners.Unannounced;

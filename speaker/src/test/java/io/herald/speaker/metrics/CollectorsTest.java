@@ -2,6 +2,7 @@ package io.herald.speaker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.replication.ClusterState;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
@@ -32,7 +33,6 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.actors.replication.ClusterState;
 import io.herald.placement.owners.Unannounced;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;

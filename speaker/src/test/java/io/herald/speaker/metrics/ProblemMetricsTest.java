@@ -2,6 +2,7 @@ package io.herald.speaker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.replication.ClusterState;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.json.Records;
@@ -9,7 +10,6 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.SpeakerReport;
-import io.herald.actors.replication.ClusterState;
 import io.herald.model.state.ReportEntry;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.http.StateSections;

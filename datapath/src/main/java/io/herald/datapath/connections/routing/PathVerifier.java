@@ -162,8 +162,7 @@ public final class PathVerifier {
                           && !observedProbes.contains(observed))
               .map(ObservedProbe::stage)
               .collect(Collectors.toSet());
-      ReachHistory history =
-          podHistories.getOrDefault(probe.address(), ReachHistory.EMPTY);
+      ReachHistory history = podHistories.getOrDefault(probe.address(), ReachHistory.EMPTY);
       if (stages.contains(Stage.LOCAL_POD) || stages.contains(Stage.REMOTE_POD)) {
         podHistories.put(probe.address(), history.withAnswer(stages.contains(Stage.REMOTE_POD)));
       } else {

@@ -27,8 +27,7 @@ public final class ImageTrial {
 
   /** The directory in which the image was assembled. The next build removes it. */
   private static final Path BUILD =
-      Checkout.file(
-          Checkout.usesNative() ? "image/target/native" : "image/target/jvm");
+      Checkout.file(Checkout.usesNative() ? "image/target/native" : "image/target/jvm");
 
   private static final Path ARCHIVED_CLASSES = Checkout.file("image/classes.lst");
   private static final Path LOGS = Checkout.file("rig/lab/target/image-logs");

@@ -92,7 +92,8 @@ final class ModuleRules {
           .whereLayer("kubernetes")
           .mayOnlyAccessLayers("model", "runtime", "configuration")
           .whereLayer("cluster-bootstrap")
-          .mayOnlyAccessLayers("model", "runtime", "actors", "dynamic-pools", "health", "kubernetes")
+          .mayOnlyAccessLayers(
+              "model", "runtime", "actors", "dynamic-pools", "health", "kubernetes")
           .whereLayer("speaker")
           .mayOnlyBeAccessedByLayers("commands", "lab")
           .whereLayer("commands")

@@ -1,9 +1,8 @@
 package io.herald.lab.architecture;
 
-import io.herald.lab.Modules;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.lab.Checkout;
+import io.herald.lab.Modules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,14 +124,14 @@ class TestKindsTest {
   private static List<Source> sources() throws IOException {
     var sources = new ArrayList<Source>();
     for (Path root : Modules.testSources()) {
-        try (var files = Files.walk(root)) {
-          for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-            var packageName = root.relativize(file.getParent()).toString().replace('/', '.');
-            var name = file.getFileName().toString().replace(".java", "");
-            sources.add(Source.of(packageName, name, Files.readString(file)));
-          }
+      try (var files = Files.walk(root)) {
+        for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
+          var packageName = root.relativize(file.getParent()).toString().replace('/', '.');
+          var name = file.getFileName().toString().replace(".java", "");
+          sources.add(Source.of(packageName, name, Files.readString(file)));
         }
       }
+    }
     return sources;
   }
 }

@@ -1,9 +1,8 @@
 package io.herald.lab.architecture;
 
-import io.herald.lab.Modules;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.lab.Checkout;
+import io.herald.lab.Modules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

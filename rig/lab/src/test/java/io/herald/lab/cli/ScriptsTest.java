@@ -48,7 +48,10 @@ class ScriptsTest {
             "rig/real-cluster/programs",
             "rig/real-cluster/ipvs")) {
       try (Stream<Path> files = Files.walk(Checkout.file(directory))) {
-        files.filter(file -> !file.startsWith(Checkout.file("image/target"))).filter(ScriptsTest::isScript).forEach(file -> command.add(file.toString()));
+        files
+            .filter(file -> !file.startsWith(Checkout.file("image/target")))
+            .filter(ScriptsTest::isScript)
+            .forEach(file -> command.add(file.toString()));
       }
     }
 

@@ -1,9 +1,9 @@
 package io.herald.lab.cli;
 
-import io.herald.lab.Modules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.lab.Checkout;
+import io.herald.lab.Modules;
 import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;

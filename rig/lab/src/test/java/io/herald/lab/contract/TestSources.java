@@ -1,6 +1,5 @@
 package io.herald.lab.contract;
 
-import io.herald.lab.Modules;
 import com.sun.source.tree.AnnotationTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
@@ -9,7 +8,7 @@ import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
-import io.herald.lab.Checkout;
+import io.herald.lab.Modules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.herald.lab.kubernetes;
 
-import io.herald.lab.Checkout;
 import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +10,7 @@ import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
+import io.herald.lab.Checkout;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.ApiServerOptions;
 import io.herald.lab.apiserver.rest.CallRecord.Call;

@@ -1,12 +1,12 @@
 package io.herald.lab.kubernetes;
 
-import io.herald.lab.Checkout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.kubernetes.KubernetesConnection;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.lab.Checkout;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.ApiServerOptions;
 import io.herald.model.api.AllocatorLease;

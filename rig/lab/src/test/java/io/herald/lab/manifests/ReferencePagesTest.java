@@ -1,8 +1,8 @@
 package io.herald.lab.manifests;
 
-import io.herald.lab.Checkout;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.lab.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,7 +18,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The program with Kubernetes' tests, which {@code rig/real-cluster/conformance/install} builds. */
+/**
+ * The program with Kubernetes' tests, which {@code rig/real-cluster/conformance/install} builds.
+ */
 record UpstreamProgram(Path folder) {
   private static final String INSTALL = "rig/real-cluster/conformance/install";
 

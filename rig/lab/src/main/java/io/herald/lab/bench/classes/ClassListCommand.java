@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 public final class ClassListCommand implements Callable<Integer> {
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(120);
   private static final String SAMPLES = "manifests/samples/article/";
-  private static final Path LIST = Path.of("commands", "image", "classes.lst");
+  private static final Path LIST = Path.of("image", "classes.lst");
 
   @Override
   public Integer call() {
