@@ -12,7 +12,7 @@ import java.util.Map;
 final class Checks {
   /**
    * The longest time that two nodes may both answer, if frames pass between them and neither is
-   * paused. This is F4 in the README.
+   * paused.
    */
   static final long TWO_ANSWERERS = 2000 * World.MS;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One run of each failure scenario, named as in the table of failure scenarios in the README.
+ * One run of each failure scenario, named as in {@code bin/bench failover}.
  *
  * <p>The bounds allow for a machine that builds and tests at the same time, where a process may
  * wait a second for the CPU. They distinguish a takeover by the standby from one that waits for the
