@@ -31,6 +31,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.typesafe</groupId>
+      <artifactId>config</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.herald</groupId>
       <artifactId>herald-model</artifactId>
       <type>test-jar</type>

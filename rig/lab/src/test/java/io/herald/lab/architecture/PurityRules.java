@@ -108,7 +108,10 @@ final class PurityRules {
           .should()
           .beFinal();
 
-  /** An instance method without a result could only change a collection in a final field. */
+  /**
+   * An instance method without a result could only change a collection in a final field. Interfaces
+   * may have such methods, because other modules implement them.
+   */
   @ArchTest
   static final ArchRule model_hasNoMutators =
       noMethods()
@@ -118,6 +121,9 @@ final class PurityRules {
           .areNotStatic()
           .and()
           .areNotPrivate()
+          .and()
+          .areDeclaredInClassesThat()
+          .areNotInterfaces()
           .should()
           .haveRawReturnType(void.class);
 
@@ -135,6 +141,8 @@ final class PurityRules {
       noClasses()
           .that()
           .resideInAPackage(MODEL)
+          .and()
+          .areNotInterfaces()
           .should()
           .dependOnClassesThat()
           .resideInAPackage("java.util.concurrent..")
