@@ -42,37 +42,6 @@
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>assemble</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <exportAntProperties>true</exportAntProperties>
-                  <target>
-                    <exec executable="${project.basedir}/assemble" failonerror="true">
-                      <arg value="${project.basedir}/../commands/target"/>
-                      <arg value="${project.build.directory}"/>
-                      <arg value="${image.architecture}"/>
-                      <arg value="${release.version}"/>
-                      <arg value="${image.kind}"/>
-                    </exec>
-                    <property file="${image.files}/flags.properties"/>
-                    <exec executable="${project.basedir}/manifests" failonerror="true">
-                      <arg value="${release.version}"/>
-                    </exec>
-                    <exec executable="${project.basedir}/link-archive" failonerror="true">
-                      <arg value="${image.tar}"/>
-                    </exec>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
             <groupId>com.google.cloud.tools</groupId>
             <artifactId>jib-maven-plugin</artifactId>
             <executions>
@@ -176,6 +145,49 @@
                 </ports>
               </container>
             </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>assemble</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <exec executable="${project.basedir}/assemble" failonerror="true">
+                      <arg value="${project.basedir}/../commands/target"/>
+                      <arg value="${project.build.directory}"/>
+                      <arg value="${image.architecture}"/>
+                      <arg value="${release.version}"/>
+                      <arg value="${image.kind}"/>
+                    </exec>
+                    <property file="${image.files}/flags.properties"/>
+                    <exec executable="${project.basedir}/manifests" failonerror="true">
+                      <arg value="${release.version}"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+              <!-- This runs after Jib, because Maven runs the plugins of one phase in the order of this file. -->
+              <execution>
+                <id>link-archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${project.basedir}/link-archive" failonerror="true">
+                      <arg value="${image.tar}"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
