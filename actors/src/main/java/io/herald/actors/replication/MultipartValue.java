@@ -12,8 +12,9 @@ import java.util.function.Consumer;
  * several registers of Akka Distributed Data: a head with the data about the whole value, and
  * numbered parts that each fit into a message.
  *
- * @param whole whether the value must arrive whole. Its head is then written after the speakers
- *     have confirmed the parts. Otherwise each part takes effect as it arrives
+ * @param whole whether speakers use a version only once they have all its parts. If so, the head is
+ *     written after the speakers have confirmed the parts, or after a timeout. Otherwise each part
+ *     takes effect as it arrives
  */
 public record MultipartValue<H, P>(
     ReplicatedTable table, Codec<H> heads, Codec<P> parts, boolean whole) {

@@ -15,13 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which parts of the {@link Plan} to write. A plan has its own version, and a newer plan of
- * another allocator wins: the editor passes it to its own allocator, which continues from it.
+ * Decides which parts of the {@link Plan} to write. If another allocator has written a plan with a
+ * higher version, the editor drops its own plan, and passes the newer one to its allocator.
  */
 final class PlanEditor implements ValuePublisher.Editor<Plan, PlanEditor.Seen> {
   private static final Logger log = LoggerFactory.getLogger(PlanEditor.class);
 
-  /** A replicated plan, which is either a change or the result of the read at the start. */
+  /**
+   * A plan in the replicated data. {@code read} is true if it comes from the initial read, and
+   * false if it comes from the subscription.
+   */
   record Seen(Plan plan, boolean read) {}
 
   private final Consumer<Plan> onNewerPlan;

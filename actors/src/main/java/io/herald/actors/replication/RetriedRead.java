@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.Patterns;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,7 +59,10 @@ public final class RetriedRead {
       int number, IntFunction<CompletionStage<T>> read, Consumer<T> done) {
     return Behaviors.setup(
         context -> {
-          context.pipeToSelf(read.apply(number), (value, failure) -> Optional.ofNullable(value));
+          // The attempt starts inside a stage, so that it is also retried if it throws at once.
+          context.pipeToSelf(
+              CompletableFuture.completedStage(number).thenCompose(read::apply),
+              (value, failure) -> Optional.ofNullable(value));
           return Behaviors.receiveMessage(
               answer -> {
                 answer.ifPresent(done);

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * A value that the allocator replicates in one register. Speakers do not need it at once, so it is
  * written without a {@link ValuePublisher}, which would wait for confirmations and notify them.
  *
- * @param none the value that speakers assume until the first one is written
+ * @param none the value that the writer treats as already sent, before its first term
  */
 public record SingleValue<T>(ReplicatedTable table, String name, Codec<T> codec, T none) {
 

@@ -36,7 +36,10 @@ final class TableEditor<S, E extends AddressEntry>
   private final int limit;
   private PlanVersion latestVersion = PlanVersion.NONE;
 
-  /** The version at which the whole table was last written. */
+  /**
+   * The version at which the whole table was last written. The head contains it, so that readers
+   * can recognize parts that are left over from an earlier table.
+   */
   private PlanVersion firstVersion = PlanVersion.NONE;
 
   private @Nullable Table<S, E> published;
@@ -88,6 +91,8 @@ final class TableEditor<S, E extends AddressEntry>
    * version than this editor's, or the same version with other content. An earlier allocator's
    * version can be newer if the Lease was deleted, which resets the counter on which versions are
    * based.
+   *
+   * @param isOurs whether the replicated data equals what this editor wrote
    */
   private Optional<Revision> supersede(PlanVersion version, boolean isOurs) {
     if (latestVersion.isAfter(version) || (version.equals(latestVersion) && isOurs)) {

@@ -15,10 +15,11 @@ import java.util.function.UnaryOperator;
  * The actor that follows one replicated value. It calls the listener once for each group of changes
  * that arrive together.
  *
- * @param registers decodes and keeps each changed register
- * @param join receives the listener's last value, and returns the one that replaces it, if that is
- *     complete
- * @param delay receives the listener's last value, and returns how long to wait for more changes
+ * @param registers receives each changed register, and stores its decoded content for {@code join}
+ * @param join builds the value from the stored registers, given the value that the listener got
+ *     last. It returns empty if the new value is incomplete or unchanged
+ * @param delay returns how long to collect further changes before {@code join} is called, given the
+ *     value that the listener got last
  */
 record ValueFollower<T>(
     ReplicatedTable table,
@@ -27,7 +28,10 @@ record ValueFollower<T>(
     Function<Optional<T>, Duration> delay) {
 
   private enum Event {
-    /** The changes that were in the mailbox when the first of them arrived have been handled. */
+    /**
+     * The actor sends this to itself on the first change. It queues behind the changes that are
+     * already in the mailbox, and so marks the end of that group.
+     */
     BATCH_END,
     DELAY_END
   }

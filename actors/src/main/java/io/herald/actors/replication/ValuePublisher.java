@@ -48,7 +48,10 @@ public final class ValuePublisher<T> {
     Optional<Revision> publish(T value);
   }
 
-  /** The writes of one version. They cancel an earlier head that still waits for its parts. */
+  /**
+   * The parts and the head to write for one version. If the previous revision's head still waits
+   * for its parts to be confirmed, that head is never written.
+   */
   record Revision(PlanVersion version, List<Piece> parts, Optional<Piece> head) {}
 
   /** The messages to the publisher. */
@@ -147,8 +150,8 @@ public final class ValuePublisher<T> {
     } else {
       unconfirmed += revision.parts().size() + (waitingHead.isPresent() ? 1 : 0);
       writeHead();
-      // The replicator handles its messages in order, so its reply means that it has sent the
-      // writes.
+      // This query only finds out when the writes have been sent. The replicator handles its
+      // messages in order, so it replies after sending them.
       DistributedData.get(system)
           .replicator()
           .tell(new Replicator.GetReplicaCount(replyTo.narrow()));
@@ -176,8 +179,8 @@ public final class ValuePublisher<T> {
 
   private void onWritten(Replicator.UpdateResponse<?> response) {
     if (!value.whole()) {
-      // The speakers are notified again after the last response, because the first notification may
-      // overtake the writes.
+      // The speakers were first notified when the writes were sent. That notification may overtake
+      // the writes, so it is repeated after the last response.
       if (--unconfirmed == 0) {
         flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
       }

@@ -41,4 +41,21 @@ class RetriedReadTest {
     assertThat(result).succeedsWithin(TIMEOUT).isEqualTo("plan");
     assertThat(timeouts).containsExactly(1L, 2L, 4L, 8L, 16L, 16L);
   }
+
+  @Test
+  void attemptThrows_theNextOneIsStarted() {
+    var result = new CompletableFuture<String>();
+
+    kit.spawn(
+        RetriedRead.<String>ofAttempts(
+            attempt -> {
+              if (attempt == 0) {
+                throw new IllegalStateException("not a member");
+              }
+              return CompletableFuture.completedFuture("plan");
+            },
+            result::complete));
+
+    assertThat(result).succeedsWithin(TIMEOUT).isEqualTo("plan");
+  }
 }

@@ -16,7 +16,8 @@ import java.util.regex.PatternSyntaxException;
  * is recorded in {@code problems} and replaced with a harmless one instead of throwing, so that a
  * single start reports every error.
  *
- * @param formerKeys the former key to read in place of a current key
+ * @param formerKeys maps a renamed setting's current key to its former key, if the value comes from
+ *     the former key
  */
 record Section(Config config, Map<String, String> formerKeys, String path, List<String> problems) {
 

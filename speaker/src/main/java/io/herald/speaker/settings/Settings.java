@@ -182,7 +182,8 @@ public record Settings(
   /**
    * Reads and validates the settings.
    *
-   * @param formerKeys the former key to read in place of a current key
+   * @param formerKeys maps a renamed setting's current key to its former key, if the value comes
+   *     from the former key
    * @throws SettingsException if any setting is invalid; it names all of them
    */
   static Settings from(Config config, Map<String, String> formerKeys) {

@@ -96,8 +96,8 @@ public final class SettingsLoader {
   }
 
   /**
-   * Returns the entries of {@link SettingKeys#FORMER} whose former key has the effective value. The
-   * value is read from that key, so that an error names the key that the user wrote.
+   * Returns the renamed settings whose value comes from the former key. They are read under that
+   * key, so that an error names the key that the user wrote.
    */
   private Map<String, String> formerKeysInUse(Config config) {
     var inUse = new HashMap<>(SettingKeys.FORMER);
@@ -111,8 +111,8 @@ public final class SettingsLoader {
         return !source.containsKey(key);
       }
     }
-    // The file's keys are looked up in the resolved configuration, because a key with an optional
-    // substitution may turn out to have no value.
+    // Only the file is left. Its keys are looked up in the resolved configuration, because
+    // "key = ${?VARIABLE}" sets nothing if the variable is unset.
     return config.hasPathOrNull(former) && Section.isDefault(config.getValue(key));
   }
 
