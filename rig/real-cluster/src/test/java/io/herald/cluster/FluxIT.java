@@ -268,9 +268,8 @@ class FluxIT {
   }
 
   /** Returns the page's release, whose last lines are the values under {@code speaker}. */
-  /** Returns the page's release, with the version that this test publishes. */
   private static String release() {
-    return block(PAGE, RELEASE).replaceAll("tag: \\S+", "tag: 1.2.3");
+    return block(PAGE, RELEASE);
   }
 
   private static String pool() {
@@ -285,8 +284,12 @@ class FluxIT {
         .orElseThrow();
   }
 
+  /** Returns a block's text, with the registry and the version that this test publishes to. */
   private static String adapt(CodeBlock block) {
-    return block.text().replace("registry.example", registry.host());
+    return block
+        .text()
+        .replace("registry.example", registry.host())
+        .replaceAll("tag: \\S+", "tag: 1.2.3");
   }
 
   private static void awaitImage(String tag) {
