@@ -19,8 +19,8 @@ import java.util.Set;
  *     kubelet has stopped reporting
  * @param failure the health check that the node fails, according to the speakers
  * @param links the interfaces that the node's speaker last reported, even if that speaker is gone
- * @param frozenRules present only while the node's service proxy is down: the Service addresses for
- *     which the rules that it wrote last are still correct
+ * @param frozenRules present only while the node's service proxy is down or may be starting: the
+ *     Service addresses for which the rules that it wrote last are still correct
  * @param cordon present only while the Node is cordoned and its connections may survive a move of
  *     its addresses
  * @param drained whether the Node has the annotation {@link #DRAINED_ANNOTATION}

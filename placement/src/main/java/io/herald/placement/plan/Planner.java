@@ -48,6 +48,7 @@ public final class Planner {
 
   private final PlacementSettings settings;
   private final Cordons cordons = new Cordons();
+  private final StartingCilium startingCilium = new StartingCilium();
   private final StablePods stablePods = new StablePods();
   private final PodChanges podChanges = new PodChanges();
   private final UnservedAddresses unserved = new UnservedAddresses();
@@ -134,7 +135,7 @@ public final class Planner {
     Set<String> reported =
         speakers.live().stream().map(SpeakerReport::node).collect(Collectors.toSet());
     return new PlacementInput(
-        snapshot,
+        startingCilium.addTo(snapshot, speakers, plan, nanos),
         now.addresses(),
         speakers.live(),
         plan,
