@@ -140,7 +140,10 @@ public final class SpeakerProcess implements SpeakerControl {
    */
   public void run() {
     PortCheck.check(context.settings());
-    context.keys().open(this::isStopping);
+    if (!context.keys().open(this::isStopping)) {
+      log.info("speaker ended");
+      return;
+    }
     PodDiscovery.listEarly(context.settings().bootstrap(), context.knownSpeakers());
     try (var components = LongLivedComponents.open(context)) {
       StatusRegistration.register(context, components);

@@ -76,20 +76,24 @@ public final class SpeakerKeys implements AutoCloseable {
    * Reads the keys for the first time, and starts the thread that rereads them. It retries until
    * the keys are available or {@code stopping} is true.
    *
+   * @return false if the speaker has begun to stop before it had keys, so that it must not start
    * @throws StartException if the keys cannot be read within {@link #STARTUP_TIMEOUT}
    */
-  public void open(BooleanSupplier stopping) {
+  public boolean open(BooleanSupplier stopping) {
     if (!areUsed()) {
       log.warn(
           "traffic between speakers is not encrypted: set herald.encryption.secret, as"
               + " Herald's manifests do");
-      return;
+      return true;
     }
     KeySource opened = source();
     source = opened;
     long since = System.nanoTime();
     String loggedReason = "";
-    while (keyring == null && !stopping.getAsBoolean()) {
+    while (keyring == null) {
+      if (stopping.getAsBoolean()) {
+        return false;
+      }
       try {
         keyring = opened.read();
       } catch (IOException e) {
@@ -105,6 +109,7 @@ public final class SpeakerKeys implements AutoCloseable {
       }
     }
     loop.start();
+    return true;
   }
 
   private KeySource source() {

@@ -35,4 +35,17 @@ class SpeakerKeysTest {
           .isEqualTo(next);
     }
   }
+
+  @Test
+  void speakerStopsBeforeItHasKeys_nothingRereadsThem(@TempDir Path folder) {
+    try (var keys = new SpeakerKeys(LocalSettings.withKeys(folder.toString()))) {
+      var before = Thread.getAllStackTraces().keySet();
+
+      assertThat(keys.open(() -> true)).isFalse();
+
+      assertThat(Thread.getAllStackTraces().keySet())
+          .filteredOn(thread -> !before.contains(thread))
+          .noneMatch(thread -> thread.getName().equals("herald-keys"));
+    }
+  }
 }
