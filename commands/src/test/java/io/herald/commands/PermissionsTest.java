@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands find the speakers' Secret, and name a permission that the user lacks. */
 @Tag("io")
+@Tag("slow")
 class PermissionsTest {
 
   private static final String USUAL =

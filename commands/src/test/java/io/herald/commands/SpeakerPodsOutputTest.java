@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests {@code status} and {@code doctor} while the speakers' pods are replaced, killed or refused.
  */
 @Tag("io")
+@Tag("slow")
 class SpeakerPodsOutputTest {
 
   private static final String ALLOCATES = "\"allocator\": {\"holding\": true}, \"problems\": []";

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code doctor} and {@code undo} while an update waits for the pod on n2. */
 @Tag("io")
+@Tag("slow")
 class StoppedUpdateTest {
   private static final String SPEC =
       "containers: [{name: speaker, image: %s, env: [{name: HERALD_NODE_NAME}], envFrom: [{configMapRef: {name: herald-settings}}]}]";
