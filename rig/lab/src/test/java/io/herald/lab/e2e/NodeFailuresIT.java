@@ -12,6 +12,7 @@ import io.herald.lab.cli.Orders;
 import io.herald.lab.fault.Fault;
 import io.herald.lab.fault.NetworkPolicies;
 import io.herald.lab.fault.NodeSoftware;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.AnswerReport.Stretch;
 import io.herald.lab.probe.HeldConnections;
@@ -82,6 +83,12 @@ class NodeFailuresIT {
    * answers.
    */
   private static final int FIRST_PROBES_SECONDS = 4;
+
+  /**
+   * The allocator moves the address of a Service that is younger than this when kube-proxy is
+   * reported down, because kube-proxy may have missed the Service.
+   */
+  private static final Duration PROXY_DETECTION_TIME = Duration.ofSeconds(8);
 
   /** Five times Akka's default backlog. */
   private static final int MANY_CONNECTIONS = 500;
@@ -312,7 +319,6 @@ class NodeFailuresIT {
    */
   @ParameterizedTest
   @CsvSource({
-    "NO_AGENTS, owner, 16",
     "STRICT_FIREWALL, all, 6",
     "DEAF_PODS, all, 6",
     "NO_RULES, all, 6",
@@ -321,6 +327,16 @@ class NodeFailuresIT {
   void falseAlarm_changesNothing(Fault fault, String where, int seconds) throws Exception {
     assertNothingChanges(
         seconds, owner -> fault.inject(lab, where.equals("all") ? lab.nodes() : List.of(owner)));
+  }
+
+  @Test
+  void kubeletAndKubeProxyDie_changesNothing() throws Exception {
+    assertNothingChanges(
+        16,
+        owner -> {
+          Sleep.during(PROXY_DETECTION_TIME);
+          return Fault.NO_AGENTS.inject(lab, owner);
+        });
   }
 
   @Test
