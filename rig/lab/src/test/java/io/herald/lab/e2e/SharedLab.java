@@ -44,9 +44,14 @@ final class SharedLab
     }
   }
 
-  /** Checks that Herald's roles allow every request that it made during the tests of a class. */
+  /**
+   * Resets the cluster, and checks that Herald's roles allow every request that it made during the
+   * tests of a class. The reset does not wait for the next class, because the speakers can log the
+   * faults of the last test once more, and only this class expects them.
+   */
   @Override
   public void afterAll(ExtensionContext context) {
+    cluster().fresh();
     var grants = Grant.ofManifests();
     assertThat(Grant.calls(cluster().lab()))
         .as("called, but not granted")
