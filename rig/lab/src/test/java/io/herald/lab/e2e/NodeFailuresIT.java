@@ -85,8 +85,8 @@ class NodeFailuresIT {
   private static final int FIRST_PROBES_SECONDS = 4;
 
   /**
-   * The allocator moves the address of a Service that is younger than this when kube-proxy is
-   * reported down, because kube-proxy may have missed the Service.
+   * The allocator assumes that it learns of a dead kube-proxy up to this late. It moves the address
+   * of a Service that was created in that time, so a test must let its Service grow older first.
    */
   private static final Duration PROXY_DETECTION_TIME = Duration.ofSeconds(8);
 

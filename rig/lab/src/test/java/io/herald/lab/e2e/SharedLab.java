@@ -45,9 +45,9 @@ final class SharedLab
   }
 
   /**
-   * Resets the cluster, and checks that Herald's roles allow every request that it made during the
-   * tests of a class. The reset does not wait for the next class, because the speakers can log the
-   * faults of the last test once more, and only this class expects them.
+   * Resets the cluster, and checks that Herald's roles allow every API request of the speakers.
+   * While the reset deletes a test's invalid resources, the speakers log errors about the remaining
+   * ones. Those errors would fail a later class, which does not expect them.
    */
   @Override
   public void afterAll(ExtensionContext context) {
