@@ -16,6 +16,13 @@ public record RunningPod(String name, Node node, ProcessHandle process) {
         .orThrow("a script in the pod " + name);
   }
 
+  /** Sends a signal such as "HUP" to the container's first process. */
+  public void signal(String signal) {
+    node.namespace()
+        .run("kill", "-" + signal, Long.toString(process.pid()))
+        .orThrow("signalling the pod " + name);
+  }
+
   /** Drops the packets that match an nftables expression at the hook "input" or "output". */
   public void drop(String hook, String match) {
     run(

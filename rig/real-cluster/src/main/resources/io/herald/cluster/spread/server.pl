@@ -6,17 +6,41 @@
 #   TCP 19  sends without end
 #   TCP 80  answers an HTTP request with the node's name; after GET /busy/SECONDS, with status 503 for that long
 #   UDP 7   answers with a greeting and the length of the query
+#
+#   SIGUSR1 stops accepting connections on TCP 7, and shortens that port's accept queue
+#   SIGHUP  closes TCP 80, so that the readiness probe fails
+#   SIGUSR2 undoes both
 use strict;
 use IO::Socket::IP;
 
 my $block = 'x' x 65536;
-my (%listeners, %udp, %connections, $readers, $writers, $busy_until, $streamed_at);
+my (%listeners, %udp, %connections, $readers, $writers, $busy_until, $streamed_at, @signals);
 
 sub open_port {
     my $socket = IO::Socket::IP->new(LocalHost => '::', V6Only => 0, ReuseAddr => 1, @_) or die $@;
     $socket->blocking(0);
     vec($readers, fileno $socket, 1) = 1;
     return $socket;
+}
+
+sub listen_on {
+    my $listener = open_port(LocalPort => $_[0], Listen => 1024);
+    $listeners{fileno $listener} = $listener;
+}
+
+sub obey {
+    my ($signal) = @_;
+    my %on = map { $_->sockport => $_ } values %listeners;
+    if ($signal eq 'HUP') {
+        return unless $on{80};
+        vec($readers, fileno $on{80}, 1) = 0;
+        delete $listeners{fileno $on{80}};
+    } else {
+        my $accepts = $signal eq 'USR2' ? 1 : 0;
+        listen $on{7}, $accepts ? 1024 : 16;
+        vec($readers, fileno $on{7}, 1) = $accepts;
+        listen_on(80) if $accepts && !$on{80};
+    }
 }
 
 sub greeting {
@@ -52,6 +76,7 @@ sub serve {
 }
 
 $SIG{PIPE} = 'IGNORE';
+$SIG{$_} = sub { push @signals, $_[0] } for qw(HUP USR1 USR2);
 $SIG{TERM} = sub {
     syswrite $_->{socket}, '!' for grep { $_->{port} == 7 } values %connections;
     exit;
@@ -61,11 +86,9 @@ for my $address (split /,/, $ENV{ADDRESSES}) {
     my $socket = open_port(LocalHost => $address, LocalPort => 7, Proto => 'udp');
     $udp{fileno $socket} = $socket;
 }
-for my $port (7, 8, 9, 19, 80) {
-    my $listener = open_port(LocalPort => $port, Listen => 1024);
-    $listeners{fileno $listener} = $listener;
-}
+listen_on($_) for 7, 8, 9, 19, 80;
 while (1) {
+    obey(shift @signals) while @signals;
     if ($streamed_at != time) {
         $streamed_at = time;
         syswrite $_->{socket}, '.' for grep { $_->{port} == 8 } values %connections;
