@@ -65,7 +65,12 @@ public final class Machine implements NodeSoftware {
                 // The machine's control groups are not mounted inside "ip netns exec".
                 "nsenter",
                 "--mount=/proc/" + ProcessHandle.current().pid() + "/ns/mnt",
-                "unshare",
+                // The command is the same for every boot, so it reads the clock's offset from a
+                // file.
+                "sh",
+                "-c",
+                "exec unshare --time --boottime=-$(cat \"$0\") \"$@\"",
+                bootFile().toString(),
                 "--mount",
                 "--pid",
                 "--uts",
@@ -84,8 +89,27 @@ public final class Machine implements NodeSoftware {
             disk.toString(),
             programs.toString()));
     machine = node.daemon("machine", command, Map.of());
+    recordBoot();
+    node.onBoot(this::recordBoot);
     node.onBoot(() -> ControlGroups.remove(disk));
     node.onPowerOff(this::recordAllAsKilled);
+  }
+
+  /**
+   * Records the host's uptime in seconds, from which the node's own uptime counts. All nodes share
+   * the host's boot ID, so a speaker tells their boots apart by this offset.
+   */
+  private void recordBoot() {
+    try {
+      var uptime = Files.readString(Path.of("/proc/uptime"));
+      Templates.write(bootFile(), uptime.substring(0, uptime.indexOf('.')));
+    } catch (IOException e) {
+      throw new LabException("cannot read the host's uptime: " + e, e);
+    }
+  }
+
+  private Path bootFile() {
+    return disk.resolve("booted");
   }
 
   /** Returns the IDs of the containers that were killed on purpose, alone or with their node. */
@@ -368,7 +392,12 @@ public final class Machine implements NodeSoftware {
     }
     line.addAll(List.of("nsenter", "--target=" + first.pid(), "--mount", "--pid", "--uts"));
     line.addAll(
-        List.of("--net", "--ipc", "env", "PATH=" + programs + ":/usr/sbin:/usr/bin:/sbin:/bin"));
+        List.of(
+            "--net",
+            "--ipc",
+            "--time",
+            "env",
+            "PATH=" + programs + ":/usr/sbin:/usr/bin:/sbin:/bin"));
     line.addAll(command);
     return line;
   }
