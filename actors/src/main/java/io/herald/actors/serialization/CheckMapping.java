@@ -55,7 +55,7 @@ final class CheckMapping {
       List.of(Mode.UNKNOWN, Mode.BESIDE_KUBE_PROXY, Mode.REPLACES_KUBE_PROXY, Mode.DSR_WITH_MAGLEV);
 
   private static final List<Agent> CILIUM_AGENTS =
-      List.of(Agent.UNKNOWN, Agent.HEALTHY, Agent.DOWN);
+      List.of(Agent.UNKNOWN, Agent.HEALTHY, Agent.DOWN, Agent.STARTING);
 
   private CheckMapping() {}
 
@@ -136,7 +136,7 @@ final class CheckMapping {
             numbered(CILIUM_AGENTS, report.getCiliumAgentValue(), Agent.UNKNOWN)));
   }
 
-  private static <T> T numbered(List<T> values, int number, T unknown) {
+  static <T> T numbered(List<T> values, int number, T unknown) {
     return number >= 0 && number < values.size() ? values.get(number) : unknown;
   }
 

@@ -14,6 +14,7 @@ import io.herald.model.net.IpRange;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Assignment.Connections;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
@@ -36,6 +37,10 @@ import java.util.TreeSet;
  * and back.
  */
 final class ProtoMapping {
+
+  /** The kinds of connections, in the order of their numbers in the messages. */
+  private static final List<Connections> CONNECTIONS =
+      List.of(Connections.TCP, Connections.SCTP, Connections.NONE);
 
   private ProtoMapping() {}
 
@@ -131,6 +136,7 @@ final class ProtoMapping {
             .setEpoch(assignment.epoch())
             .setRetiring(assignment.retiring())
             .setUnready(assignment.unready())
+            .setConnectionsValue(CONNECTIONS.indexOf(assignment.connections()))
             .addAllFormerOwners(assignment.formerOwners());
     assignment.services().forEach(service -> builder.addServices(toProto(service)));
     assignment.candidates().forEach(candidate -> builder.addCandidates(toProto(candidate)));
@@ -157,7 +163,8 @@ final class ProtoMapping {
         assignment.getRetiring(),
         fallbacks,
         assignment.getFormerOwnersList(),
-        assignment.getUnready());
+        assignment.getUnready(),
+        CheckMapping.numbered(CONNECTIONS, assignment.getConnectionsValue(), Connections.TCP));
   }
 
   private static io.herald.actors.serialization.proto.Candidate toProto(Candidate candidate) {
@@ -189,6 +196,7 @@ final class ProtoMapping {
             .setLane(report.memberId().id())
             .setLeaving(report.leaving())
             .setProcess(report.process())
+            .setBoot(report.boot())
             .addAllLinks(report.links().stream().map(ProtoMapping::toProto).toList());
     if (!report.checks().equals(CheckReport.NONE)) {
       builder.setChecks(CheckMapping.toProto(report.checks()));
@@ -205,6 +213,7 @@ final class ProtoMapping {
             report.getLinksList().stream().map(ProtoMapping::fromProto).toList(),
             report.getLeaving(),
             report.getProcess())
+        .withBoot(report.getBoot())
         .withNodeRules(
             report.hasDataPath()
                 ? Optional.of(SpreadMapping.fromProto(report.getDataPath()))

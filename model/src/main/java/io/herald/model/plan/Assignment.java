@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *     still have TCP connections of the address
  * @param unready whether the owner answers only so that open connections continue, because the
  *     Services' pods are present but not ready. The Services do not count as announced
+ * @param connections the kind of connections that depend on the owner
  */
 public record Assignment(
     IpAddress address,
@@ -35,7 +36,18 @@ public record Assignment(
     boolean retiring,
     List<Candidate> fallbacks,
     List<String> formerOwners,
-    boolean unready) {
+    boolean unready,
+    Connections connections) {
+
+  /** The kinds of connections that break when an address leaves the node that accepted them. */
+  public enum Connections {
+    /** The address has a TCP port, or may have one. The node rules can keep those connections. */
+    TCP,
+    /** The address has an SCTP port. No association survives a move. */
+    SCTP,
+    /** The address has only UDP ports, or is spread, so that no connection depends on its owner. */
+    NONE
+  }
 
   /**
    * The epoch of an address that has never been announced before. If the owner finds that another
@@ -66,7 +78,16 @@ public record Assignment(
       boolean retiring,
       List<Candidate> fallbacks,
       List<String> formerOwners) {
-    this(address, services, candidates, epoch, retiring, fallbacks, formerOwners, false);
+    this(
+        address,
+        services,
+        candidates,
+        epoch,
+        retiring,
+        fallbacks,
+        formerOwners,
+        false,
+        Connections.TCP);
   }
 
   public Assignment(
@@ -88,12 +109,25 @@ public record Assignment(
     return isRetiring == retiring
         ? this
         : new Assignment(
-            address, services, candidates, epoch, isRetiring, fallbacks, formerOwners, unready);
+            address,
+            services,
+            candidates,
+            epoch,
+            isRetiring,
+            fallbacks,
+            formerOwners,
+            unready,
+            connections);
   }
 
   public Assignment withCandidates(List<Candidate> next) {
     return new Assignment(
-        address, services, next, epoch, retiring, fallbacks, formerOwners, unready);
+        address, services, next, epoch, retiring, fallbacks, formerOwners, unready, connections);
+  }
+
+  public Assignment withConnections(Connections next) {
+    return new Assignment(
+        address, services, candidates, epoch, retiring, fallbacks, formerOwners, unready, next);
   }
 
   /**
@@ -139,7 +173,7 @@ public record Assignment(
       first.add(service);
     }
     return new Assignment(
-        address, first, candidates, epoch, retiring, fallbacks, formerOwners, unready);
+        address, first, candidates, epoch, retiring, fallbacks, formerOwners, unready, connections);
   }
 
   /** Returns the node that announces the address, or empty if no node may announce it. */

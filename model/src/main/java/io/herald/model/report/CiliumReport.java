@@ -58,7 +58,12 @@ public record CiliumReport(Mode mode, Agent agent) {
   public enum Agent {
     UNKNOWN,
     HEALTHY,
-    DOWN;
+    DOWN,
+    /**
+     * The agent is healthy, but its node has just booted. It may not have attached its eBPF
+     * programs yet, which its health endpoint does not wait for.
+     */
+    STARTING;
 
     /** Returns the name of this state in JSON, such as {@code healthy}. */
     public String label() {

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param checks the results of the probes that test whether nodes forward Service traffic, and the
  *     health of this node's kube-proxy
  * @param nodeRules the state of Herald's nftables rules on the node; empty if they are turned off
+ * @param boot a number that changes whenever the node's kernel boots, or 0 if it is unknown
  */
 public record SpeakerReport(
     String node,
@@ -32,7 +33,8 @@ public record SpeakerReport(
     boolean unreachable,
     Optional<NodeFailure> failure,
     CheckReport checks,
-    Optional<NodeRulesStatus> nodeRules) {
+    Optional<NodeRulesStatus> nodeRules,
+    long boot) {
 
   public SpeakerReport(
       String node, MemberId memberId, List<Link> links, boolean leaving, long process) {
@@ -45,7 +47,8 @@ public record SpeakerReport(
         false,
         Optional.empty(),
         CheckReport.NONE,
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /**
@@ -63,17 +66,22 @@ public record SpeakerReport(
 
   public SpeakerReport thatIsUnreachable() {
     return new SpeakerReport(
-        node, memberId, links, leaving, process, true, failure, checks, nodeRules);
+        node, memberId, links, leaving, process, true, failure, checks, nodeRules, boot);
   }
 
   public SpeakerReport withChecks(Optional<NodeFailure> own, CheckReport others) {
     return new SpeakerReport(
-        node, memberId, links, leaving, process, unreachable, own, others, nodeRules);
+        node, memberId, links, leaving, process, unreachable, own, others, nodeRules, boot);
   }
 
   public SpeakerReport withNodeRules(Optional<NodeRulesStatus> status) {
     return new SpeakerReport(
-        node, memberId, links, leaving, process, unreachable, failure, checks, status);
+        node, memberId, links, leaving, process, unreachable, failure, checks, status, boot);
+  }
+
+  public SpeakerReport withBoot(long next) {
+    return new SpeakerReport(
+        node, memberId, links, leaving, process, unreachable, failure, checks, nodeRules, next);
   }
 
   /**

@@ -2,6 +2,8 @@ package io.herald.placement.owners;
 
 import io.herald.model.api.Event;
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment.Connections;
+import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,15 @@ record EvaluatedAddress(
    */
   boolean isSpread() {
     return !users.isEmpty() && users.stream().allMatch(user -> user.service().isSpread());
+  }
+
+  /** Returns the kind of connections that depend on the address's owner. */
+  Connections connections() {
+    List<Service> services = users.stream().map(AddressUser::service).toList();
+    if (MoveEffects.uses(services, "SCTP")) {
+      return Connections.SCTP;
+    }
+    return MoveEffects.mayUseTcp(services) && !isSpread() ? Connections.TCP : Connections.NONE;
   }
 
   /** Returns whether all Services at the address are among the given ones. */

@@ -228,7 +228,7 @@ public final class MoveEffects {
             .orElse("");
   }
 
-  private static boolean uses(Collection<Service> services, String protocol) {
+  static boolean uses(Collection<Service> services, String protocol) {
     return services.stream()
         .flatMap(service -> service.exposure().ports().values().stream())
         .anyMatch(port -> port.protocol().equals(protocol));

@@ -230,7 +230,8 @@ public final class Placement {
         retiring,
         unready || candidates.containsAll(fallbacks) ? List.of() : fallbacks,
         placed.previous().map(before -> before.formerOwnersAfterMoveTo(owner)).orElse(List.of()),
-        unready);
+        unready,
+        placed.evaluated().connections());
   }
 
   private static SortedMap<IpAddress, SortedSet<ServiceKey>> byAddress(PlacementInput input) {

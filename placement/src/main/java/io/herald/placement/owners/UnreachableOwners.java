@@ -149,7 +149,8 @@ public final class UnreachableOwners {
           old.retiring(),
           next.fallbacks(),
           old.formerOwners(),
-          old.unready() && next.candidates().isEmpty());
+          old.unready() && next.candidates().isEmpty(),
+          next.connections());
     }
     // Keep the address's former standbys whose speakers are missing, at the end of its list of
     // nodes. Add none if the address has no owner, because the first node in the list is the owner.

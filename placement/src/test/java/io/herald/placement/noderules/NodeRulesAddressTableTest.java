@@ -188,7 +188,8 @@ class NodeRulesAddressTableTest {
                 false,
                 List.of(),
                 List.of(),
-                true));
+                true,
+                Assignment.Connections.TCP));
 
     assertThat(NodeRulesAddressTable.of(input(), Set.of()).get(0).pingSources()).isEmpty();
   }

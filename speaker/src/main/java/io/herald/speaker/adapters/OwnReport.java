@@ -20,6 +20,7 @@ import io.herald.model.net.Link;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.IpConnectivity;
 import io.herald.model.report.SpeakerReport;
+import io.herald.runtime.Boot;
 import io.herald.speaker.settings.Settings;
 import java.time.Duration;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class OwnReport {
   private final HeartbeatPort heartbeat;
   private final Optional<NodeRules> nodeRules;
   private final ActorRef<ReplicationActors.ReporterCommand> reporter;
+  private final long boot = Boot.id();
   private final DebouncedLinks debouncedLinks = new DebouncedLinks();
   private List<Link> links = List.of();
   private NodeChecks.Outcome checks = NodeChecks.Outcome.NONE;
@@ -163,6 +165,7 @@ public final class OwnReport {
 
   private SpeakerReport report(MemberId memberId, List<Link> reported) {
     return new SpeakerReport(node, memberId, reported, leaving, heartbeat.process())
+        .withBoot(boot)
         .withChecks(checks.failure(), checks.report())
         .withNodeRules(nodeRules.map(NodeRules::status));
   }
