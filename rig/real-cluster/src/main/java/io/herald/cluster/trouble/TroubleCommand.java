@@ -44,9 +44,10 @@ import picocli.CommandLine.Option;
           + " and a connection to a spread Service breaks"
           + " only if its own pod or its own node has failed.",
       "",
-      "With --week, nothing fails. The steps are the changes of an ordinary week, and clients keep"
-          + " arriving during them. A connection may then end only because its pod ends, and a new"
-          + " one may fail only if the node port fails too.",
+      "With --week, the steps are the changes of an ordinary week, and faults that only make"
+          + " something slow. Clients keep arriving during them, and each has a twin at the node"
+          + " port. A connection may then break only if its twin breaks too, and an address may"
+          + " fail for at most a second longer than a node port.",
       "",
       "Leaves a page as target/bench/trouble.md, and the logs of each broken truth beside it."
           + " Exit status 0 when none broke, 1 when one did."
@@ -116,9 +117,11 @@ public final class TroubleCommand implements Callable<Integer> {
   @Option(
       names = "--week",
       description =
-          "make ordinary changes instead of faults; --only then takes: update, recreate, scale,"
+          "make ordinary changes and slow faults instead of failures; --only then takes: update, recreate, scale,"
               + " delete-pod, vanish, slow-start, switch-selector, job, port, share, prefer-node,"
-              + " cordon, add-node, update-speakers")
+              + " flap, busy, lossy-client, lossy-relabelled, stalled-client, cordon, add-node,"
+              + " update-speakers, silence, silences, carrier, pause-speaker, pause-kubelet,"
+              + " pause-proxy, drop-probes, api-away")
   private boolean week;
 
   @Option(names = "--no-node-rules", description = "with --week, install without the node rules")

@@ -92,7 +92,7 @@ final class WeekRun implements Run {
             .map(WeekStep.Action::change)
             .map(change -> change.on(change.concernsOneApplication() ? "an application" : "a node"))
             .toList();
-    // Nothing fails in such a step, so there is nothing to recover from.
+    // Nothing stays broken in such a step, so no recovery is timed.
     var outcome = new Trial.Outcome(Duration.ZERO, broken, List.of(), List.of());
     return new Played(number, step.text(), kinds, outcome);
   }
@@ -101,7 +101,13 @@ final class WeekRun implements Run {
     var verdicts =
         seen.visits().stream()
             .collect(groupingBy(visit -> Verdict.of(visit, seen), TreeMap::new, counting()));
-    log.accept("%d clients: %s".formatted(seen.visits().size(), verdicts));
+    long alone =
+        seen.visits().stream()
+            .filter(visit -> !visit.pod().isEmpty() && visit.twin().isEmpty())
+            .count();
+    log.accept(
+        "%d clients, %d without a twin: %s".formatted(seen.visits().size(), alone, verdicts));
+    seen.events().forEach(event -> evidence.add(event.toString()));
     seen.endpoints().forEach(endpoint -> evidence.add(endpoint.toString()));
     seen.visits().forEach(visit -> evidence.add(Verdict.of(visit, seen) + " " + visit));
     seen.probes().forEach(probe -> evidence.add(probe.toString()));

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Creates and changes {@link Application}s through the Kubernetes API. Different threads may change
@@ -31,12 +32,12 @@ public record Applications(ClusterApi api) {
   private static final String RESOURCES = "/io/herald/cluster/week/";
   private static final String SHARING_KEY = "metallb.io/allow-shared-ip";
   private static final String FIRST_TRACK = "blue";
-  private static final int PORT = 7;
+  static final int PORT = 7;
   private static final int SECOND_PORT = 77;
   private static final int GUEST_PORT = 78;
 
   /** How long an intermediate state lasts, so that clients arrive during it. */
-  private static final Duration A_WHILE = Duration.ofSeconds(6);
+  static final Duration A_WHILE = Duration.ofSeconds(6);
 
   record Pod(String name, String node) {}
 
@@ -76,24 +77,26 @@ public record Applications(ClusterApi api) {
     api.patch(path, Json.read("spec: {replicas: " + application.replicas() + "}"));
   }
 
+  List<Pod> pods(Application application) {
+    return api.list(PODS).stream()
+        .filter(pod -> Json.text(pod, "metadata", "labels", "app").equals(application.name()))
+        .filter(pod -> pod.at("/metadata/labels").has("revision"))
+        .map(pod -> new Pod(Json.text(pod, "metadata", "name"), Json.text(pod, "spec", "nodeName")))
+        .toList();
+  }
+
   Pod anyPod(Application application, Random chance) {
-    var pods =
-        api.list(PODS).stream()
-            .filter(pod -> Json.text(pod, "metadata", "labels", "app").equals(application.name()))
-            .filter(pod -> pod.at("/metadata/labels").has("revision"))
-            .map(
-                pod ->
-                    new Pod(Json.text(pod, "metadata", "name"), Json.text(pod, "spec", "nodeName")))
-            .toList();
-    return WeekStep.any(pods, chance);
+    return WeekStep.any(pods(application), chance);
   }
 
   void deletePod(Pod pod) {
     api.delete(PODS + "/" + pod.name());
   }
 
-  /** Starts a second Deployment, points the Service at it, and later deletes the first. */
-  void switchSelector(Application application, Revision revision) {
+  /**
+   * Starts a second Deployment, points the Service at it, and deletes the first after an action.
+   */
+  void switchSelector(Application application, Revision revision, Runnable meanwhile) {
     // Services with policy Local can share an address only while their selectors are equal.
     api.delete(SERVICES + "/" + guest(application));
     var old = track(application);
@@ -101,7 +104,7 @@ public record Applications(ClusterApi api) {
     api.create(DEPLOYMENTS, deployment(application, next, revision, Strategy.RollingUpdate));
     awaitRollout(path(application, next));
     patchService(application.name(), "spec: {selector: {track: " + next + "}}");
-    Sleep.during(A_WHILE);
+    meanwhile.run();
     api.delete(path(application, old));
   }
 
@@ -146,6 +149,15 @@ public record Applications(ClusterApi api) {
       api.create(SERVICES, service);
       awaitAddress(guest);
     }
+  }
+
+  /** Gives an application a further Service with its own address, for the time of an action. */
+  void withNewService(Application application, Consumer<ServicePort> action) {
+    var name = application.name() + "-new";
+    api.create(SERVICES, service(application, name, track(application), PORT));
+    awaitAddress(name);
+    ServicePort.of(read(name)).forEach(action);
+    api.delete(SERVICES + "/" + name);
   }
 
   /** Sets the preferred node of the application's Service, and removes the annotation later. */

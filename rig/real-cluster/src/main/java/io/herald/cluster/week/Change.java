@@ -2,7 +2,7 @@ package io.herald.cluster.week;
 
 import java.util.Locale;
 
-/** What people do to a cluster in an ordinary week. {@link Week} carries each change out. */
+/** What happens to a cluster in an ordinary week. {@link Week} carries each change out. */
 public enum Change {
   UPDATE("%s is updated"),
   RECREATE("%s is updated with Recreate"),
@@ -15,10 +15,23 @@ public enum Change {
   PORT("%s gains or loses a port"),
   SHARE("%s starts or stops sharing its address"),
   PREFER_NODE("%s prefers a node"),
+  FLAP("the readiness of a pod of %s flaps"),
+  BUSY("a pod of %s is busy"),
+  LOSSY_CLIENT("clients of %s lose packets"),
+  LOSSY_RELABELLED("clients of relabelled pods of %s lose packets"),
+  STALLED_CLIENT("clients of %s do not read"),
   /** This change and the following ones affect the whole cluster instead of one application. */
   CORDON("%s is cordoned"),
   ADD_NODE("a node is added"),
-  UPDATE_SPEAKERS("the speakers are updated");
+  UPDATE_SPEAKERS("the speakers are updated"),
+  SILENCE("%s is silent"),
+  SILENCES("%s is silent repeatedly"),
+  CARRIER("%s loses its carrier"),
+  PAUSE_SPEAKER("the speaker of %s is paused"),
+  PAUSE_KUBELET("the kubelet of %s is paused"),
+  PAUSE_PROXY("the proxy of %s is paused"),
+  DROP_PROBES("%s drops the probes"),
+  API_AWAY("the API server is away");
 
   private final String text;
 
@@ -33,6 +46,14 @@ public enum Change {
 
   public boolean concernsOneApplication() {
     return compareTo(CORDON) < 0;
+  }
+
+  boolean appliesTo(Application application) {
+    return switch (this) {
+      case BUSY, LOSSY_CLIENT, LOSSY_RELABELLED, STALLED_CLIENT ->
+          application.traffic() != Application.Traffic.UDP;
+      default -> concernsOneApplication();
+    };
   }
 
   @Override

@@ -7,29 +7,32 @@ import io.herald.lab.ClusterApi;
 import io.herald.lab.Opened;
 import io.herald.lab.apiserver.json.Json;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Records when pods become ready, leave their Services, and end. Thread-safe. */
+/** Records the {@link Endpoint}s of all Services. Thread-safe. */
 final class EndpointHistory implements AutoCloseable {
   private static final String SLICES =
       "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
 
-  private record Key(String service, String pod, String node) {}
+  private record Key(String service, String pod, String node) {
+    Endpoint between(Instant ready, Instant withdrawn) {
+      return new Endpoint(service, pod, node, ready, withdrawn);
+    }
+  }
 
   private final Opened watches = new Opened();
   private final Map<String, JsonNode> slices = new HashMap<>();
-  private final Map<Key, Instant> ready = new HashMap<>();
-  private final Map<Key, Instant> served = new LinkedHashMap<>();
-  private final Map<Key, Instant> withdrawn = new HashMap<>();
-  private final Map<Key, Instant> left = new HashMap<>();
-  private final Map<String, Instant> ended = new HashMap<>();
+  private final Set<String> readyPods = new HashSet<>();
+  private final Map<Key, Instant> readySince = new HashMap<>();
+  private final List<Endpoint> past = new ArrayList<>();
 
   EndpointHistory(ClusterApi api) {
+    api.list(Applications.PODS).forEach(pod -> onPod("ADDED", pod));
     api.list(SLICES).forEach(slice -> onSlice("ADDED", slice));
     watches.add(api.watch(SLICES, Selection.ALL, this::onSlice));
     var fields = Selection.of("metadata name", "status containerStatuses");
@@ -44,26 +47,38 @@ final class EndpointHistory implements AutoCloseable {
     } else {
       slices.put(name, changed);
     }
+    update();
+  }
+
+  /** Reads the container's readiness, because Herald's mark changes the pod's. */
+  private synchronized void onPod(String change, JsonNode pod) {
+    var name = Json.text(pod, "metadata", "name");
+    if (!change.equals("DELETED") && pod.at("/status/containerStatuses/0/ready").asBoolean()) {
+      readyPods.add(name);
+    } else {
+      readyPods.remove(name);
+    }
+    update();
+  }
+
+  private void update() {
     var now = Instant.now();
-    note(having("ready"), ready, withdrawn, now);
-    note(having("serving"), served, left, now);
+    var ready = ready();
+    ready.forEach(key -> readySince.putIfAbsent(key, now));
+    for (var key : List.copyOf(readySince.keySet())) {
+      if (!ready.contains(key)) {
+        past.add(key.between(readySince.remove(key), now));
+      }
+    }
   }
 
-  private static void note(
-      Set<Key> present, Map<Key, Instant> begun, Map<Key, Instant> over, Instant now) {
-    present.forEach(key -> begun.putIfAbsent(key, now));
-    begun.keySet().stream()
-        .filter(key -> !present.contains(key))
-        .forEach(key -> over.putIfAbsent(key, now));
-  }
-
-  private Set<Key> having(String condition) {
+  private Set<Key> ready() {
     var keys = new HashSet<Key>();
     for (var slice : slices.values()) {
       var service = Json.text(slice, "metadata", "labels", "kubernetes.io/service-name");
       for (var endpoint : slice.path("endpoints")) {
-        if (endpoint.path("conditions").path(condition).asBoolean()) {
-          var pod = Json.text(endpoint, "targetRef", "name");
+        var pod = Json.text(endpoint, "targetRef", "name");
+        if (readyPods.contains(pod) && !endpoint.at("/conditions/terminating").asBoolean()) {
           keys.add(new Key(service, pod, Json.text(endpoint, "nodeName")));
         }
       }
@@ -71,29 +86,10 @@ final class EndpointHistory implements AutoCloseable {
     return keys;
   }
 
-  private synchronized void onPod(String change, JsonNode pod) {
-    var name = Json.text(pod, "metadata", "name");
-    var finished = pod.at("/status/containerStatuses/0/state/terminated/finishedAt");
-    if (finished.isTextual()) {
-      ended.putIfAbsent(name, Instant.parse(finished.asText()));
-    } else if (change.equals("DELETED")) {
-      ended.putIfAbsent(name, Instant.now());
-    }
-  }
-
   synchronized List<Endpoint> endpoints() {
-    return served.keySet().stream()
-        .map(
-            key ->
-                new Endpoint(
-                    key.service(),
-                    key.pod(),
-                    key.node(),
-                    ready.getOrDefault(key, Observation.NEVER),
-                    withdrawn.getOrDefault(key, Observation.NEVER),
-                    left.getOrDefault(key, Observation.NEVER),
-                    ended.getOrDefault(key.pod(), Observation.NEVER)))
-        .toList();
+    var all = new ArrayList<>(past);
+    readySince.forEach((key, since) -> all.add(key.between(since, Observation.NEVER)));
+    return all;
   }
 
   @Override

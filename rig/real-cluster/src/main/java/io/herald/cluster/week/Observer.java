@@ -4,17 +4,17 @@ import io.herald.lab.Lab;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
  * Connects clients to every Service during a change, and records what they see.
  *
- * @param nodes the nodes whose node ports are probed
+ * @param nodes the nodes whose node ports are used
  * @param nodeRules whether Herald's node rules are installed and preserve connections
  */
 public record Observer(
@@ -25,30 +25,24 @@ public record Observer(
   /**
    * Observes changes until all applications have their pods again.
    *
-   * @param changes makes the changes, and returns the addresses that it asked Herald to move
+   * @param changes makes the changes, and returns those that matter to the verdict
    * @param calm how long clients keep arriving afterwards
    * @throws io.herald.lab.network.LabException if a Service does not answer beforehand, or a change
    *     does not complete
    */
-  public Observation during(Supplier<Set<String>> changes, Duration calm) {
+  public Observation during(Supplier<Set<Event>> changes, Duration calm) {
     var ports = awaitAnswers();
     try (var history = new EndpointHistory(applications.api());
         var arrivals = new Arrivals(client, ports, nodes)) {
       Sleep.during(LEAD);
-      var movedOnRequest = changes.get();
+      var events = changes.get();
       applications.awaitSettled();
       Sleep.during(calm);
       var visits = arrivals.finish();
       var lost = new HashSet<>(ports);
       applications.ports().forEach(lost::remove);
       return new Observation(
-          nodeRules,
-          visits,
-          arrivals.probes(),
-          history.endpoints(),
-          movedOnRequest,
-          lost,
-          Set.of());
+          nodeRules, visits, arrivals.probes(), history.endpoints(), events, lost);
     }
   }
 
@@ -56,13 +50,20 @@ public record Observer(
   List<ServicePort> awaitAnswers() {
     var ports = applications.ports();
     for (var port : ports) {
-      Lab.poll(
-          port + " to answer", Applications.TIMEOUT, () -> Optional.of(port).filter(this::answers));
+      awaitAnswer(port, port.atAddress());
     }
     return ports;
   }
 
-  private boolean answers(ServicePort port) {
-    return client.namespace().call(() -> Visitor.probe(port, port.address(), port.port()));
+  /** Waits until a port answers on every node. */
+  void awaitNodePorts(ServicePort port) {
+    nodes.forEach(node -> awaitAnswer(port, port.at(node)));
+  }
+
+  private void awaitAnswer(ServicePort port, InetSocketAddress server) {
+    Lab.poll(
+        port + " to answer at " + server,
+        Applications.TIMEOUT,
+        () -> client.namespace().call(() -> Conversation.greet(port.kind(), server)));
   }
 }

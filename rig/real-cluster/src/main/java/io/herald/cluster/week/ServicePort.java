@@ -3,8 +3,11 @@ package io.herald.cluster.week;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.week.Application.Traffic;
+import io.herald.cluster.week.Visit.Kind;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
+import io.herald.lab.node.Node;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,6 +34,22 @@ public record ServicePort(
       }
     }
     return ports;
+  }
+
+  /** Returns what a plain client of this port opens. */
+  Kind kind() {
+    return traffic == Traffic.UDP ? Kind.FLOW : Kind.CONNECTION;
+  }
+
+  InetSocketAddress atAddress() {
+    return new InetSocketAddress(Addresses.parse(address), port);
+  }
+
+  /** Returns the node port on a node, in the address's family. */
+  InetSocketAddress at(Node node) {
+    var own = node.host().addresses();
+    var host = Addresses.isIpv6(address) ? own.ipv6() : own.ipv4();
+    return new InetSocketAddress(Addresses.parse(host), nodePort);
   }
 
   @Override

@@ -1,21 +1,26 @@
 package io.herald.cluster.week;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * What one client saw, from its arrival until it left or was disturbed.
  *
  * @param pod the pod that answered first, or an empty string if none did
- * @param asked when the client sent its last request, or the first of those that got no answer
+ * @param entry the node that forwarded the client to that pod
+ * @param asked when the client sent its last request
+ * @param twin how the visit of the client's twin ended, if a twin reached the same pod
  */
 public record Visit(
     ServicePort port,
     Kind kind,
     String pod,
+    String entry,
     Instant begun,
     Instant asked,
     Instant ended,
-    Ending ending) {
+    Ending ending,
+    Optional<Ending> twin) {
 
   /** What ties a client to its pod. */
   public enum Kind {
@@ -33,7 +38,7 @@ public record Visit(
     FINISHED,
     /** The pod closed the connection. */
     CLOSED,
-    /** The client got a TCP reset or an ICMP error. */
+    /** The client got a TCP reset. */
     RESET,
     /** The answers stopped. */
     HUNG,

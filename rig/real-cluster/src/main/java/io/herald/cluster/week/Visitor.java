@@ -1,187 +1,126 @@
 package io.herald.cluster.week;
 
 import io.herald.cluster.onepod.Clients;
-import io.herald.cluster.spread.Greeting;
 import io.herald.cluster.week.Visit.Ending;
 import io.herald.cluster.week.Visit.Kind;
-import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Sleep;
-import java.io.BufferedReader;
+import io.herald.lab.node.Node;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** One client of the pods' echo port. It must run on a thread in the client's namespace. */
-final class Visitor {
+/**
+ * One client of a Service's address, and its twin. The twin reaches the same pod through the node
+ * port of the same node, so it shows what the client would see if Herald did nothing. It must run
+ * on a thread in the client's namespace.
+ *
+ * @param stays whether the client sends another request
+ */
+record Visitor(ServicePort port, Kind kind, List<Node> nodes, BooleanSupplier stays) {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** The timeout for connecting, which allows for two lost SYNs. */
-  private static final int CONNECT_MILLIS = 4000;
+  /** How long an answer may take. TCP retransmits a request for the sixth time after 13 s. */
+  private static final Duration PATIENCE = Duration.ofSeconds(16);
 
-  /**
-   * The timeout of a probe. It expires before TCP retransmits a SYN, because a probe must show
-   * whether the port worked at one moment.
-   */
-  private static final int PROBE_MILLIS = 900;
+  /** The twin has gone on if it gets this many more answers after its client has broken. */
+  private static final int FURTHER_ANSWERS = 4;
 
-  private static final int ANSWER_MILLIS = 8000;
-  private static final int MAX_ANSWER = 200;
+  private static final int TWIN_ATTEMPTS = 12;
 
-  private final ServicePort port;
-  private final InetSocketAddress server;
-  private final BooleanSupplier stays;
-  private final Instant begun = Instant.now();
-  private Instant asked = begun;
-  private String pod = "";
-
-  /**
-   * @param stays whether the client sends another request
-   */
-  Visitor(ServicePort port, BooleanSupplier stays) {
-    this.port = port;
-    this.stays = stays;
-    server = new InetSocketAddress(Addresses.parse(port.address()), port.port());
-  }
-
-  /** Returns whether a pod answers one request to this address and port. */
-  static boolean probe(ServicePort port, String address, int number) {
-    var server = new InetSocketAddress(Addresses.parse(address), number);
-    if (port.traffic() != Application.Traffic.UDP) {
-      return greeting(server).isPresent();
+  Visit visit() {
+    var begun = Instant.now();
+    var opened = Conversation.open(kind, Clients.unusedPort(), port.atAddress());
+    if (opened.isEmpty()) {
+      return new Visit(
+          port, kind, "", "", begun, begun, Instant.now(), Ending.NOT_CONNECTED, Optional.empty());
     }
-    try (var socket = new DatagramSocket()) {
-      socket.connect(server);
-      query(socket, PROBE_MILLIS);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  Visit visit(Kind kind) {
-    Ending ending;
+    var client = new Party(opened.get());
+    var pod = opened.get().greeting.pod();
+    var entry = opened.get().greeting.entry(nodes);
+    var twin = findTwin(pod, entry).map(Party::new);
+    // The twin comes first, so that the client has the last chance to get an answer.
+    var both = twin.map(found -> List.of(found, client)).orElse(List.of(client));
     try {
-      ending =
-          switch (kind) {
-            case CONNECTION -> connection();
-            case FLOW -> flow();
-            case SESSION -> session();
-          };
-    } catch (IOException e) {
-      var broken = e instanceof SocketTimeoutException ? Ending.HUNG : Ending.RESET;
-      ending = pod.isEmpty() ? Ending.NOT_CONNECTED : broken;
-    }
-    return new Visit(port, kind, pod, begun, asked, Instant.now(), ending);
-  }
-
-  private Ending connection() throws IOException {
-    try (var socket = new Socket()) {
-      socket.bind(Clients.unusedPort());
-      var in = connect(socket, server, CONNECT_MILLIS);
-      pod = readGreeting(in).pod();
-      socket.setSoTimeout(ANSWER_MILLIS);
-      while (asksAgain()) {
-        socket.getOutputStream().write('.');
-        try {
-          if (in.read() != '.') {
-            return Ending.CLOSED;
-          }
-        } catch (SocketTimeoutException e) {
-          // The client waits once more, because the reset for a vanished pod may answer only the
-          // retransmission after 13 s. An answer that comes so late still counts as a hang.
-          in.skip(1);
-          return Ending.HUNG;
-        }
+      while (client.works() && stays.getAsBoolean()) {
+        exchange(both);
       }
-      return Ending.FINISHED;
-    }
-  }
-
-  private Ending flow() throws IOException {
-    try (var socket = new DatagramSocket(Clients.unusedPort())) {
-      socket.connect(server);
-      var first = query(socket, CONNECT_MILLIS);
-      pod = first.pod();
-      while (asksAgain()) {
-        if (!query(socket, ANSWER_MILLIS).equals(first)) {
-          return Ending.REROUTED;
-        }
+      for (int i = 0; i < FURTHER_ANSWERS && !client.works(); i++) {
+        exchange(both);
       }
-      return Ending.FINISHED;
+    } finally {
+      both.forEach(party -> party.conversation.close());
     }
+    var twinsEnding = twin.map(party -> party.state);
+    return new Visit(
+        port, kind, pod, entry, begun, client.asked, client.polled, client.state, twinsEnding);
   }
 
-  /**
-   * Connects repeatedly, and checks that the same pod answers. Failed connections are ignored,
-   * because the other visits to the same port report them.
-   */
-  private Ending session() {
-    do {
-      var answered = greeting(server).map(Greeting::pod).orElse(pod);
-      if (!pod.isEmpty() && !answered.equals(pod)) {
-        return Ending.REROUTED;
+  private Optional<Conversation> findTwin(String pod, String entry) {
+    var node = nodes.stream().filter(each -> each.name().equals(entry)).findFirst().orElseThrow();
+    for (int i = 0; i < TWIN_ATTEMPTS; i++) {
+      var twin = Conversation.open(kind, Conversation.ANY_PORT, port.at(node));
+      if (twin.isEmpty() || twin.get().greeting.pod().equals(pod)) {
+        return twin;
       }
-      pod = answered;
-    } while (asksAgain());
-    return Ending.FINISHED;
+      twin.get().close();
+    }
+    return Optional.empty();
   }
 
-  private boolean asksAgain() {
-    if (!stays.getAsBoolean()) {
-      return false;
+  /** Sends a request on each working conversation at the same moment, and awaits the answers. */
+  private static void exchange(List<Party> parties) {
+    var working = parties.stream().filter(Party::works).toList();
+    if (working.isEmpty()) {
+      return;
     }
     Sleep.during(PAUSE);
-    asked = Instant.now();
-    return true;
-  }
-
-  private static Optional<Greeting> greeting(InetSocketAddress server) {
-    try (var socket = new Socket()) {
-      return Optional.of(readGreeting(connect(socket, server, PROBE_MILLIS)));
-    } catch (IOException e) {
-      return Optional.empty();
+    working.forEach(Party::ask);
+    var deadline = Instant.now().plus(PATIENCE);
+    while (working.stream().anyMatch(Party::waits) && Instant.now().isBefore(deadline)) {
+      working.stream().filter(Party::waits).forEach(Party::poll);
     }
   }
 
-  private static BufferedReader connect(Socket socket, InetSocketAddress server, int millis)
-      throws IOException {
-    // A reset at the end removes the connection from the nodes' conntrack tables at once.
-    socket.setSoLinger(true, 0);
-    socket.setSoTimeout(millis);
-    socket.connect(server, millis);
-    return new BufferedReader(
-        new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII), MAX_ANSWER);
-  }
+  /** A conversation, and how it would end if its last request were the final one. */
+  private static final class Party {
+    final Conversation conversation;
+    Ending state = Ending.FINISHED;
+    Instant asked = Instant.now();
+    Instant polled = asked;
 
-  private static Greeting readGreeting(BufferedReader in) throws IOException {
-    return Greeting.parse(Objects.requireNonNullElse(in.readLine(), ""));
-  }
+    Party(Conversation conversation) {
+      this.conversation = conversation;
+    }
 
-  /** Repeats a query until it is answered or the time is up. */
-  private static Greeting query(DatagramSocket socket, int millis) throws IOException {
-    socket.setSoTimeout(PROBE_MILLIS);
-    var answer = new DatagramPacket(new byte[MAX_ANSWER], MAX_ANSWER);
-    for (int left = millis - PROBE_MILLIS; ; left -= PROBE_MILLIS) {
-      socket.send(new DatagramPacket(new byte[1], 1));
+    boolean works() {
+      return state == Ending.FINISHED;
+    }
+
+    boolean waits() {
+      return state == Ending.HUNG;
+    }
+
+    void ask() {
+      asked = Instant.now();
+      polled = asked;
       try {
-        socket.receive(answer);
-        return Greeting.parse(
-            new String(answer.getData(), 0, answer.getLength(), StandardCharsets.US_ASCII));
-      } catch (SocketTimeoutException e) {
-        if (left <= 0) {
-          throw e;
-        }
+        conversation.ask();
+        state = Ending.HUNG;
+      } catch (IOException e) {
+        state = Ending.RESET;
       }
+    }
+
+    void poll() {
+      try {
+        state = conversation.poll();
+      } catch (IOException e) {
+        state = Ending.RESET;
+      }
+      polled = Instant.now();
     }
   }
 }

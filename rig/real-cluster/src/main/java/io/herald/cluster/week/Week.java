@@ -1,16 +1,21 @@
 package io.herald.cluster.week;
 
 import io.herald.cluster.RealCluster;
+import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.week.Applications.Strategy;
+import io.herald.cluster.week.Event.Type;
 import io.herald.cluster.week.WeekStep.Action;
 import io.herald.lab.ClusterApi;
+import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.ProgramResult;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +38,7 @@ public final class Week {
 
   private static final int LATEST_START_MILLIS = 5000;
   private static final Duration CORDONED = Duration.ofSeconds(15);
+  private static final Duration API_AWAY = Duration.ofMinutes(2);
 
   /** A new node stays at least this long, so that Herald has time to move addresses to it. */
   private static final Duration NEW_NODE_STAYS = Duration.ofSeconds(20);
@@ -42,7 +48,6 @@ public final class Week {
   private final List<Node> spares;
   private final boolean nodeRules;
   private final Applications applications;
-  private final Set<String> vanished = ConcurrentHashMap.newKeySet();
 
   /**
    * Takes the spare node out of the cluster. Call it before Herald is installed.
@@ -86,56 +91,65 @@ public final class Week {
     var seen = observer(grows ? cluster.nodes() : nodes).during(() -> carryOut(step), step.calm());
     if (grows) {
       spares.forEach(this::remove);
-      awaitSpeakers(nodes);
-      applications.awaitSettled();
     }
+    awaitSpeakers(nodes);
+    applications.awaitSettled();
     awaitRings();
-    return seen.withCilium(!cluster.network().hasKubeProxy()).withVanished(vanished);
+    return seen;
   }
 
   private Observer observer(List<Node> probed) {
     return new Observer(applications, cluster.clientHost(), probed, nodeRules);
   }
 
-  private Set<String> carryOut(WeekStep step) {
-    Set<String> movedOnRequest = ConcurrentHashMap.newKeySet();
+  private Set<Event> carryOut(WeekStep step) {
+    Set<Event> events = ConcurrentHashMap.newKeySet();
     var running =
         step.actions().stream()
             .map(
                 action ->
                     CompletableFuture.runAsync(
-                        () -> carryOut(action, movedOnRequest), task -> new Thread(task).start()));
+                        () -> carryOut(action, events), task -> new Thread(task).start()));
     try {
       CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new)).join();
     } catch (CompletionException e) {
       throw new LabException("a change did not complete: " + e.getCause(), e);
     }
-    return movedOnRequest;
+    return events;
   }
 
-  private void carryOut(Action action, Set<String> movedOnRequest) {
+  private void carryOut(Action action, Set<Event> events) {
     var chance = new Random(action.seed());
     Sleep.during(Duration.ofMillis(chance.nextInt(LATEST_START_MILLIS)));
     var revision = Revision.any(chance);
+    var pods = new PodFaults(cluster, applications, chance, events);
+    var faults = new NodeFaults(cluster, chance, events);
     switch (action.change()) {
       case UPDATE -> applications.update(subject(action), revision, Strategy.RollingUpdate);
       case RECREATE -> applications.update(subject(action), revision, Strategy.Recreate);
       case SCALE -> applications.scaleUpAndDown(subject(action), 1 + chance.nextInt(2));
       case DELETE_POD -> applications.deletePod(applications.anyPod(subject(action), chance));
-      case VANISH -> vanish(applications.anyPod(subject(action), chance));
+      case VANISH -> pods.vanish(subject(action));
       case SLOW_START ->
           applications.update(
               subject(action),
               Revision.slow(chance),
               WeekStep.any(List.of(Strategy.values()), chance));
-      case SWITCH_SELECTOR -> applications.switchSelector(subject(action), revision);
+      case SWITCH_SELECTOR ->
+          applications.switchSelector(
+              subject(action), revision, () -> Sleep.during(Applications.A_WHILE));
       case JOB -> applications.runJob(subject(action));
       case PORT -> applications.togglePort(subject(action));
       case SHARE -> applications.toggleSharing(subject(action));
       case PREFER_NODE -> {
-        movedOnRequest.add(applications.awaitAddress(action.subject()));
+        events.add(Event.fromNow(Type.MOVE_REQUESTED, applications.awaitAddress(action.subject())));
         applications.preferNode(subject(action), WeekStep.any(nodeNames(), chance));
       }
+      case FLAP -> pods.flap(subject(action));
+      case BUSY -> pods.busy(subject(action));
+      case LOSSY_CLIENT -> pods.lossyClients(subject(action));
+      case LOSSY_RELABELLED -> pods.lossyClientsOfRelabelledPods(subject(action), revision);
+      case STALLED_CLIENT -> pods.stalledClients(subject(action));
       case CORDON -> {
         kubectl("cordon " + action.subject());
         Sleep.during(CORDONED);
@@ -151,18 +165,40 @@ public final class Week {
         kubectl("-n herald-system rollout status daemonset/speaker --timeout=240s");
         awaitSpeakers(nodes);
       }
+      case SILENCE -> faults.silence(node(action));
+      case SILENCES -> faults.silences(node(action));
+      case CARRIER -> faults.loseCarrier(node(action));
+      case PAUSE_SPEAKER -> faults.pauseSpeaker(node(action));
+      case PAUSE_KUBELET -> faults.pauseKubelet(node(action));
+      case PAUSE_PROXY -> faults.pauseProxy(node(action));
+      case DROP_PROBES -> faults.dropProbes(node(action));
+      case API_AWAY -> stopTheApiServer();
     }
   }
 
   /**
-   * Kills a terminating pod, and drops the packets with which its kernel would tell the clients.
+   * Stops the API server for a while. The proxies reconnect up to two minutes after its return, so
+   * the change lasts until all of them forward a new Service.
    */
-  private void vanish(Applications.Pod pod) {
-    var running = cluster.machine(cluster.node(pod.node())).pod(pod.name());
-    vanished.add(pod.name());
-    running.drop("output", "tcp flags & (fin | rst) != 0");
-    applications.deletePod(pod);
-    running.process().destroyForcibly();
+  private void stopTheApiServer() {
+    cluster.controlPlane().stop();
+    Sleep.during(API_AWAY);
+    cluster.controlPlane().start();
+    Lab.poll(
+        "the API server",
+        Applications.TIMEOUT,
+        () ->
+            Optional.of(cluster.kubectl("get", "--raw", "/readyz"))
+                .filter(ProgramResult::succeeded));
+    // The controllers exit if they have to wait for the API server, so they are started again.
+    cluster.controlPlane().start();
+    var everywhere =
+        Application.all().stream().filter(each -> each.policy() == Policy.Cluster).findFirst();
+    applications.withNewService(everywhere.orElseThrow(), observer(nodes)::awaitNodePorts);
+  }
+
+  private Node node(Action action) {
+    return cluster.node(action.subject());
   }
 
   private static Application subject(Action action) {

@@ -30,6 +30,34 @@ class WeekStepTest {
   }
 
   @Test
+  void changesOfTheCluster_takeTurns() {
+    var large = ALL.stream().filter(change -> !change.concernsOneApplication()).toList();
+
+    assertThat(
+            IntStream.rangeClosed(1, large.size()).mapToObj(i -> WeekStep.of(1, i, NODES, large)))
+        .flatMap(WeekStep::actions)
+        .extracting(Action::change)
+        .containsExactlyInAnyOrderElementsOf(large);
+  }
+
+  @Test
+  void noApplicationChanges_whileTheApiServerIsAway() {
+    var possible = List.of(Change.UPDATE, Change.API_AWAY);
+
+    assertThat(IntStream.rangeClosed(1, 20).mapToObj(i -> WeekStep.of(1, i, NODES, possible)))
+        .filteredOn(step -> step.actions().get(0).change() == Change.API_AWAY)
+        .isNotEmpty()
+        .allSatisfy(step -> assertThat(step.actions()).hasSize(1));
+  }
+
+  @Test
+  void faultsOfTcp_spareUdpApplications() {
+    assertThat(WeekStep.of(1, 1, NODES, List.of(Change.BUSY)).actions())
+        .isNotEmpty()
+        .noneMatch(action -> action.subject().contains("udp"));
+  }
+
+  @Test
   void onlyAChangeOfTheCluster_isInEveryStep() {
     for (int i = 1; i <= 10; i++) {
       assertThat(WeekStep.of(1, i, NODES, List.of(Change.CORDON)).actions())
