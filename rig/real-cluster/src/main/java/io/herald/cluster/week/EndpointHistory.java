@@ -34,6 +34,8 @@ final class EndpointHistory implements AutoCloseable {
   EndpointHistory(ClusterApi api) {
     api.list(Applications.PODS).forEach(pod -> onPod("ADDED", pod));
     api.list(SLICES).forEach(slice -> onSlice("ADDED", slice));
+    // These pods have been ready since before the step.
+    readySince.replaceAll((key, now) -> Instant.EPOCH);
     watches.add(api.watch(SLICES, Selection.ALL, this::onSlice));
     var fields = Selection.of("metadata name", "status containerStatuses");
     watches.add(api.watch(Applications.PODS, fields, this::onPod));
