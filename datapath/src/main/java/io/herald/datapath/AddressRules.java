@@ -341,7 +341,9 @@ public final class AddressRules implements AutoCloseable {
 
   private void syncPods(Optional<List<NodeRulesAddress>> current, SpeakerReport own)
       throws InterruptedException {
-    pods.decide(current, own.links(), deadSince.get(), nodes);
+    Map<String, Long> boots = new HashMap<>();
+    reports.forEach((name, report) -> boots.put(name, report.boot()));
+    pods.decide(current, own.links(), deadSince.get(), nodes, boots);
     attempt(SKIPPING, pods::loadDetours);
     attempt(HOLDING, pods::loadHolds);
     attempt(RESETTING, pods::cleanConntrack);

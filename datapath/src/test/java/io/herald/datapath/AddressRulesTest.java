@@ -106,7 +106,7 @@ class AddressRulesTest {
             refusing,
             new IdleWire(),
             new FakeNetwork(),
-            podRules(skip, refusing, unwanted -> 0))) {
+            podRules(skip, refusing, (pods, unwanted) -> 0))) {
       var initial = rules.status();
       rules.updateReports(reports);
       rules.updateDeadNodes(Set.of("b"));
@@ -138,7 +138,7 @@ class AddressRulesTest {
             FakeNft.running((script, arguments) -> ""),
             new IdleWire(),
             new FakeNetwork(),
-            podRules(false, FakeNft.running((script, arguments) -> ""), unwanted -> 0))) {
+            podRules(false, FakeNft.running((script, arguments) -> ""), (pods, unwanted) -> 0))) {
       rules.updateReports(reports);
       rules.updateTable(
           List.of(
@@ -177,7 +177,7 @@ class AddressRulesTest {
             nft,
             new IdleWire(),
             new FakeNetwork(),
-            podRules(true, nft, unwanted -> 0))) {
+            podRules(true, nft, (pods, unwanted) -> 0))) {
       rules.updateReports(reports);
       rules.updateDeadNodes(Set.of("b"));
       rules.updateTable(List.of(WEB));
@@ -215,7 +215,7 @@ class AddressRulesTest {
             nft,
             new IdleWire(),
             new FakeNetwork(),
-            podRules(true, nft, unwanted -> 0))) {
+            podRules(true, nft, (pods, unwanted) -> 0))) {
       rules.updateReports(reports);
       rules.updateDeadNodes(Set.of("b"));
       rules.updateTable(List.of(WEB, routed));
@@ -232,17 +232,21 @@ class AddressRulesTest {
   }
 
   @Test
-  void sweepThatTakesLong_doesNotDelayTheSkippingOfADeadPod() {
-    var sweeping = new CompletableFuture<Integer>();
+  void fullSweepThatTakesLong_delaysNeitherTheSkippingOfADeadPodNorItsSweep() {
+    var fullSweep = new CompletableFuture<Integer>();
+    var targetedSweeps = new AtomicInteger();
     var nft = FakeNft.running((script, arguments) -> "");
-    try (var rules = startSkipping(podRules(true, nft, unwanted -> sweeping.join()), nft)) {
+    PodRules.ConntrackPass conntrack =
+        (pods, unwanted) -> pods.isEmpty() ? fullSweep.join() : targetedSweeps.incrementAndGet();
+    try (var rules = startSkipping(podRules(true, nft, conntrack), nft)) {
       await().until(() -> rules.status().conntrackSweeps() == 1);
 
       rules.updateDeadNodes(Set.of("b"));
 
-      await().until(() -> !rules.status().skippedPods().isEmpty());
-      sweeping.complete(0);
-      await().until(() -> rules.status().conntrackSweeps() == 2);
+      await().until(() -> !rules.status().skippedPods().isEmpty() && targetedSweeps.get() > 0);
+      assertThat(rules.status().conntrackSweeps()).isOne();
+    } finally {
+      fullSweep.complete(0);
     }
   }
 
@@ -251,7 +255,7 @@ class AddressRulesTest {
     var attempts = new AtomicInteger();
     var nft = FakeNft.running((script, arguments) -> "");
     PodRules.ConntrackPass failsOnce =
-        unwanted -> {
+        (pods, unwanted) -> {
           if (attempts.incrementAndGet() == 1) {
             throw new IOException("no buffer space");
           }
@@ -272,7 +276,7 @@ class AddressRulesTest {
   }
 
   private static PodRules podRules(boolean skips, Nft nft, PodRules.ConntrackPass conntrack) {
-    SynSender nowhere = (pod, port) -> Optional.empty();
+    SynSender nowhere = (pod, port, bareAck) -> Optional.empty();
     var detector = new SilentPodDetector("a", skips, nft, nowhere, pods -> {});
     return new PodRules("a", skips, ThreeNodes.TIMEOUT, nft, detector, nowhere, conntrack);
   }

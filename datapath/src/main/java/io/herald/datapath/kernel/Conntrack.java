@@ -9,18 +9,18 @@ import io.herald.model.net.TcpConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Reads and deletes the kernel's connection tracking entries through netlink, which needs {@code
@@ -35,6 +35,9 @@ public final class Conntrack {
   private static final int PROTOCOL_INFO = 4;
   private static final int TIMEOUT = 7;
   private static final int ZONE = 18;
+  private static final int FILTER = 25;
+  private static final int FILTER_REPLY_FLAGS = 2;
+  private static final int FILTER_BY_SOURCE = 0x1;
   private static final int TUPLE_IP = 1;
   private static final int TUPLE_PROTOCOL = 2;
   private static final int PROTOCOL_NUMBER = 1;
@@ -45,8 +48,8 @@ public final class Conntrack {
   private static final int TCP_INFO = 1;
   private static final int TCP_STATE = 1;
   private static final int TCP_CLIENT_FLAGS = 4;
+  private static final int TCP_SERVER_FLAGS = 5;
   private static final int DATA_UNACKNOWLEDGED = 0x10;
-  private static final int DEFAULT_UNACKNOWLEDGED_TIMEOUT = 300;
   private static final int ESTABLISHED = 3;
   private static final int TIME_WAIT = 7;
   private static final int SEEN_REPLY = 0x2;
@@ -56,23 +59,7 @@ public final class Conntrack {
   private static final int MAX_REQUEST = 128;
   private static final int FAMILY_HEADER = 4;
 
-  /**
-   * The seconds that an entry has left just after a packet, while data is not acknowledged. An
-   * entry with fewer has therefore seen no packet for the difference.
-   */
-  private static final int UNACKNOWLEDGED_TIMEOUT =
-      Math.min(tcpTimeout("unacknowledged"), tcpTimeout("established"));
-
   private Conntrack() {}
-
-  private static int tcpTimeout(String name) {
-    Path sysctl = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_" + name);
-    try (Stream<String> lines = Files.lines(sysctl)) {
-      return lines.findFirst().map(Integer::parseInt).orElse(DEFAULT_UNACKNOWLEDGED_TIMEOUT);
-    } catch (IOException | UncheckedIOException e) {
-      return DEFAULT_UNACKNOWLEDGED_TIMEOUT;
-    }
-  }
 
   /**
    * Returns the conntrack entries of those connections that have one, without reading the whole
@@ -152,26 +139,33 @@ public final class Conntrack {
 
   public static void forEach(Consumer<Flow> consumer) throws IOException {
     try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
-      dump(kernel, entry -> consumer.accept(flow(entry)));
+      dump(kernel, wholeTable(), entry -> consumer.accept(flow(entry)));
     }
   }
 
   /**
    * Deletes the conntrack entries that match the predicate, and returns their number. Each one is
    * deleted through a second socket while the table is read, because there can be millions.
+   *
+   * @param pods the pods whose entries are tested, or an empty set to test all entries. The kernel
+   *     walks through its table once for each pod, which is much faster than sending all of it
    */
-  public static int delete(Predicate<Flow> unwanted) throws IOException {
+  public static int delete(Set<IpAddress> pods, Predicate<Flow> unwanted) throws IOException {
     AtomicInteger count = new AtomicInteger();
     try (Netlink reader = new Netlink(Netlink.NETFILTER);
         Netlink writer = new Netlink(Netlink.NETFILTER)) {
-      dump(
-          reader,
+      Consumer<ByteBuffer> visitor =
           entry -> {
             if (unwanted.test(flow(entry))) {
               delete(writer, entry);
               count.incrementAndGet();
             }
-          });
+          };
+      if (pods.isEmpty()) {
+        dump(reader, wholeTable(), visitor);
+      } else {
+        dump(reader, pods, visitor);
+      }
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
@@ -195,16 +189,73 @@ public final class Conntrack {
    * Passes the netlink message of each conntrack entry to the consumer, with the buffer positioned
    * at the first attribute.
    */
-  private static void dump(Netlink kernel, Consumer<ByteBuffer> entries) throws IOException {
+  private static void dump(Netlink kernel, ByteBuffer request, Consumer<ByteBuffer> entries)
+      throws IOException {
     kernel.request(
-        GET,
-        Netlink.DUMP,
-        Netlink.buffer(FAMILY_HEADER).putInt(0),
-        entry -> entries.accept(entry.position(FAMILY_HEADER)));
+        GET, Netlink.DUMP, request, entry -> entries.accept(entry.position(FAMILY_HEADER)));
+  }
+
+  /**
+   * Passes on each entry that leads to one of these pods. A dump that has an entry of another pod
+   * than the requested one was not filtered, and therefore serves all pods of its IP family.
+   */
+  private static void dump(Netlink kernel, Set<IpAddress> pods, Consumer<ByteBuffer> entries)
+      throws IOException {
+    Set<IpAddress> remaining = new HashSet<>(pods);
+    while (!remaining.isEmpty()) {
+      IpAddress requested = remaining.iterator().next();
+      AtomicBoolean unfiltered = new AtomicBoolean();
+      dump(
+          kernel,
+          entriesOf(requested),
+          entry -> {
+            IpAddress pod = address(attribute(entry, REPLY, TUPLE_IP, sourceType(entry)));
+            if (!pod.equals(requested)) {
+              unfiltered.set(true);
+            }
+            if (remaining.contains(pod)) {
+              entries.accept(entry);
+            }
+          });
+      remaining.removeIf(
+          pod -> pod.equals(requested) || (unfiltered.get() && pod.family() == requested.family()));
+    }
+  }
+
+  private static ByteBuffer wholeTable() {
+    return Netlink.buffer(FAMILY_HEADER).putInt(0);
+  }
+
+  /**
+   * Returns the body of a request for the entries whose replies come from a pod. Linux before 5.8
+   * ignores the filter. An IPv6 request selects only the family, because many kernels invert their
+   * comparison of IPv6 addresses.
+   */
+  private static ByteBuffer entriesOf(IpAddress pod) {
+    ByteBuffer body = Netlink.buffer(MAX_REQUEST);
+    body.put((byte) (pod.isIpv4() ? AF_INET : AF_INET6)).position(FAMILY_HEADER);
+    if (pod.isIpv4()) {
+      ByteBuffer source = nested(IPV4_SOURCE, ByteBuffer.wrap(pod.toBytes()));
+      ByteBuffer flags = Netlink.buffer(Integer.BYTES).putInt(0, FILTER_BY_SOURCE);
+      Netlink.putAttribute(body, REPLY | Netlink.NESTED, nested(TUPLE_IP | Netlink.NESTED, source));
+      Netlink.putAttribute(body, FILTER | Netlink.NESTED, nested(FILTER_REPLY_FLAGS, flags));
+    }
+    return body;
+  }
+
+  /** Returns the value of a nested attribute that has one child. */
+  private static ByteBuffer nested(int type, ByteBuffer value) {
+    ByteBuffer out = Netlink.buffer(MAX_REQUEST);
+    Netlink.putAttribute(out, type, value);
+    return out.flip();
+  }
+
+  private static int sourceType(ByteBuffer entry) {
+    return entry.get(0) == AF_INET ? IPV4_SOURCE : IPV6_SOURCE;
   }
 
   private static Flow flow(ByteBuffer entry) {
-    int source = entry.get(0) == AF_INET ? IPV4_SOURCE : IPV6_SOURCE;
+    int source = sourceType(entry);
     int destination = source + 1;
     int protocol =
         Byte.toUnsignedInt(attribute(entry, ORIGINAL, TUPLE_PROTOCOL, PROTOCOL_NUMBER).get());
@@ -219,27 +270,34 @@ public final class Conntrack {
         readPort(attribute(entry, REPLY, TUPLE_PROTOCOL, SOURCE_PORT)),
         (status & SEEN_REPLY) != 0,
         (status & ASSURED) != 0,
-        tcpState(entry));
+        tcpState(entry, (status & SEEN_REPLY) != 0));
   }
 
   private static int readPort(ByteBuffer value) {
     return value.hasRemaining() ? value.getChar() : 0;
   }
 
-  private static Flow.TcpState tcpState(ByteBuffer entry) {
+  private static Flow.TcpState tcpState(ByteBuffer entry, boolean answered) {
     ByteBuffer state = attribute(entry, PROTOCOL_INFO, TCP_INFO, TCP_STATE);
     if (!state.hasRemaining() || state.get() != ESTABLISHED) {
       return Flow.TcpState.OTHER;
     }
-    ByteBuffer flags = attribute(entry, PROTOCOL_INFO, TCP_INFO, TCP_CLIENT_FLAGS);
     ByteBuffer timeout = attribute(entry, TIMEOUT);
-    // The kernel rounds the remaining time down, so 2 s less means more than a second of silence.
-    boolean stalled =
-        flags.hasRemaining()
-            && (flags.get() & DATA_UNACKNOWLEDGED) != 0
-            && timeout.hasRemaining()
-            && timeout.getInt() <= UNACKNOWLEDGED_TIMEOUT - 2;
-    return stalled ? Flow.TcpState.STALLED : Flow.TcpState.ESTABLISHED;
+    if (!timeout.hasRemaining()) {
+      // The kernel has offloaded the flow, and does not see its packets.
+      return Flow.TcpState.IDLE;
+    }
+    // An entry that a retransmission has created lacks the flag, although its client waits.
+    return ConntrackSettings.current()
+        .state(
+            !answered || isUnacknowledged(entry, TCP_CLIENT_FLAGS),
+            isUnacknowledged(entry, TCP_SERVER_FLAGS),
+            timeout.getInt());
+  }
+
+  private static boolean isUnacknowledged(ByteBuffer entry, int side) {
+    ByteBuffer flags = attribute(entry, PROTOCOL_INFO, TCP_INFO, side);
+    return flags.hasRemaining() && (flags.get() & DATA_UNACKNOWLEDGED) != 0;
   }
 
   private static IpAddress address(ByteBuffer value) {

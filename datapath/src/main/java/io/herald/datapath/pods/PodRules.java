@@ -8,6 +8,7 @@ import io.herald.datapath.pods.ledger.PodDecisions;
 import io.herald.datapath.pods.ledger.PodDecisions.Check;
 import io.herald.datapath.pods.ledger.PodLedger;
 import io.herald.datapath.pods.ledger.ProbeReply;
+import io.herald.datapath.pods.ledger.Reset;
 import io.herald.datapath.pods.ledger.ServicePod;
 import io.herald.datapath.pods.ledger.Sweep;
 import io.herald.datapath.pods.ledger.SweepSchedule;
@@ -16,6 +17,7 @@ import io.herald.datapath.pods.script.HoldRules;
 import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
+import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.runtime.threads.Threads;
@@ -37,8 +39,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies the decisions of the {@link PodLedger} to this node's kernel. It loads the nftables rules
- * that skip pods and hold packets, sends the ledger's probes, and starts its sweeps of conntrack. A
- * sweep runs on another thread, so that a dead pod is skipped at once even during a long one.
+ * that skip pods and hold packets, sends the ledger's probes, and starts its sweeps of conntrack.
+ * Each sweep runs on a thread of its own, so that a long one delays neither the skipping of a dead
+ * pod nor a targeted sweep.
  *
  * <p>Not thread-safe. In each round, the caller calls {@link #decide}, {@link #loadDetours}, {@link
  * #loadHolds} and {@link #cleanConntrack}, in that order.
@@ -52,11 +55,17 @@ public final class PodRules {
    */
   private static final Duration LEASE = Duration.ofSeconds(20);
 
-  /** Reads the whole conntrack table, deletes the matching entries, and returns their number. */
+  /**
+   * Reads the conntrack entries of some pods, or all entries if the set is empty. It deletes the
+   * matching ones, and returns their number.
+   */
   @FunctionalInterface
   public interface ConntrackPass {
-    int delete(Predicate<Flow> unwanted) throws IOException;
+    int delete(Set<IpAddress> pods, Predicate<Flow> unwanted) throws IOException;
   }
+
+  /** A sweep that has been started, and the time at which it finishes. */
+  private record RunningSweep(Sweep sweep, CompletableFuture<Long> finishedAt) {}
 
   private final String node;
   private final boolean skips;
@@ -66,11 +75,12 @@ public final class PodRules {
   private final LeasedTable detourTable;
   private final LeasedTable holdTable;
   private final SynProbes<ServicePod> probes;
-  private final Executor sweeper = Threads.pool("herald-sweep", 1, 100);
+  private final Executor sweeper = Threads.pool("herald-sweep", 2, 100);
+  private final List<RunningSweep> running = new ArrayList<>();
+  private final ResetLog resets = new ResetLog();
   private SweepSchedule schedule = new SweepSchedule();
   private PodLedger ledger;
   private PodDecisions decisions;
-  private Optional<CompletableFuture<Sweep>> running = Optional.empty();
   private Optional<IOException> sweepFailure = Optional.empty();
   private Set<String> deadNodes = Set.of();
   private boolean detoursLoaded;
@@ -120,21 +130,26 @@ public final class PodRules {
    * @param table the announced addresses, or empty if the table cannot be trusted. The ledger then
    *     is cleared, because its pods would otherwise seem to have left their Services
    * @param declaredDeadAt for each dead node, the time since which it has been declared dead
+   * @param boots identifies the present boot of each node's kernel, with 0 if it is unknown
    */
   public void decide(
       Optional<List<NodeRulesAddress>> table,
       List<Link> links,
       Map<String, Long> declaredDeadAt,
-      NodeView nodes) {
+      NodeView nodes,
+      Map<String, Long> boots) {
     long now = System.nanoTime();
     deadNodes = skips ? declaredDeadAt.keySet() : Set.of();
     silentPods.update(table.orElse(List.of()), links, deadNodes);
     if (table.isPresent() && (skips || !silentNodeTimeout.isZero())) {
-      running.filter(CompletableFuture::isDone).ifPresent(sweep -> recordSweep(sweep, now));
+      running.stream()
+          .filter(each -> each.finishedAt().isDone())
+          .toList()
+          .forEach(each -> recordSweep(each, now));
       silentPods.takeVisitedAddresses().forEach(address -> schedule.recordClient(address, now));
-      ledger.update(table.get(), declaredDeadAt, nodes, now);
+      ledger.update(table.get(), declaredDeadAt, nodes, boots, now);
     } else {
-      running = Optional.empty();
+      running.clear();
       sweepFailure = Optional.empty();
       schedule = new SweepSchedule();
       ledger = new PodLedger(node, skips, silentNodeTimeout, schedule);
@@ -142,15 +157,16 @@ public final class PodRules {
     decisions = ledger.decide(silentPods.skipped(), now);
   }
 
-  private void recordSweep(CompletableFuture<Sweep> finished, long now) {
-    running = Optional.empty();
+  private void recordSweep(RunningSweep finished, long now) {
+    running.remove(finished);
+    Sweep sweep = finished.sweep();
+    sweep.resets().forEach((reset, connections) -> resets.record(reset, connections, now));
     try {
-      Sweep sweep = finished.join();
+      schedule.recordSuccess(sweep, finished.finishedAt().join());
       ledger.recordSweep(sweep, now);
-      schedule.recordSuccess(sweep, now);
       sweepFailure = Optional.empty();
     } catch (CompletionException e) {
-      schedule.recordFailure(now);
+      schedule.recordFailure(sweep, now);
       sweepFailure = Optional.of(new IOException(e.getCause().getMessage(), e.getCause()));
     }
   }
@@ -179,25 +195,24 @@ public final class PodRules {
   }
 
   /**
-   * Starts a sweep if one is due, and checks the pods that may have ended.
+   * Starts the sweeps that are due, and checks the pods that may have ended.
    *
    * @throws IOException if conntrack cannot be read, or if the last sweep has failed
    */
   public void cleanConntrack() throws IOException {
     long now = System.nanoTime();
+    resets.endPeriodIfDue(now);
     if (sweepDueIn(now) <= 0) {
-      startSweep(now);
+      schedule.start(decisions.deletions(), now).forEach(targets -> startSweep(targets, now));
     }
     probes.collect();
     List<Check> checks = new ArrayList<>(ledger.startChecks(now));
     checks.addAll(silentNodeTimeout.isZero() ? List.of() : decisions.probes().values());
     for (Check check : checks) {
-      check.probePort().ifPresent(port -> probes.send(check.pod(), check.pod().pod(), port));
+      check.probePort().ifPresent(port -> probes.sendWithAck(check.pod(), check.pod().pod(), port));
     }
-    Conntrack.find(checks.stream().flatMap(check -> check.connections().stream()).toList())
-        .values()
-        .forEach(ledger::recordConnection);
-    // Start the next round at once if the results show that a pod has ended.
+    lookUpConnections(checks, now);
+    // Start the next round at once if the results call for a sweep.
     if (!checks.isEmpty()
         && !decisions
             .deletions()
@@ -210,31 +225,46 @@ public final class PodRules {
   }
 
   /**
+   * Looks up the connections that the checks name, and deletes the ones that the ledger gives up.
+   */
+  private void lookUpConnections(List<Check> checks, long now) throws IOException {
+    Map<TcpConnection, Flow> flows =
+        Conntrack.find(checks.stream().flatMap(check -> check.connections().stream()).toList());
+    Map<Reset, List<Flow>> stalled = new HashMap<>();
+    checks.forEach(check -> stalled.putAll(ledger.recordLookup(check, flows, now)));
+    Conntrack.delete(
+        stalled.values().stream().flatMap(List::stream).map(Flow::connection).toList());
+    stalled.forEach(
+        (reset, deleted) -> {
+          int connections = (int) deleted.stream().filter(Flow::answered).count();
+          if (connections > 0) {
+            resets.record(reset, connections, now);
+          }
+        });
+  }
+
+  /**
    * Returns the nanoseconds until a sweep may start. None starts before the detours are loaded,
    * because kube-proxy could otherwise choose a dead pod again.
    */
   private long sweepDueIn(long now) {
-    return running.isEmpty() && detoursLoaded
-        ? schedule.dueIn(decisions.deletions(), now)
-        : Long.MAX_VALUE;
+    return detoursLoaded ? schedule.dueIn(decisions.deletions(), now) : Long.MAX_VALUE;
   }
 
-  private void startSweep(long now) {
-    Sweep sweep = ledger.newSweep(decisions);
-    schedule.recordStart(now);
-    sweeps++;
-    var result = new CompletableFuture<Sweep>();
-    running = Optional.of(result);
+  private void startSweep(Set<IpAddress> targets, long now) {
+    Sweep sweep = ledger.newSweep(targets, decisions, now);
+    sweeps += sweep.filter().isEmpty() ? 1 : 0;
+    var result = new CompletableFuture<Long>();
+    running.add(new RunningSweep(sweep, result));
     sweeper.execute(
         () -> {
           try {
-            int count = conntrack.delete(sweep::visit);
-            if (count > 0) {
-              log.atInfo()
-                  .addKeyValue("entries", count)
-                  .log("deleted the conntrack entries of pods that are skipped or have ended");
-            }
-            result.complete(sweep);
+            int count = conntrack.delete(sweep.filter(), sweep::visit);
+            log.atDebug()
+                .addKeyValue("pods", targets.size())
+                .addKeyValue("deleted", count)
+                .log("swept conntrack");
+            result.complete(System.nanoTime());
           } catch (Throwable e) {
             result.completeExceptionally(e);
           }

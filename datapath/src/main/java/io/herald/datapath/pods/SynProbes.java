@@ -1,6 +1,7 @@
 package io.herald.datapath.pods;
 
 import io.herald.datapath.kernel.Conntrack;
+import io.herald.datapath.kernel.ConntrackSettings;
 import io.herald.datapath.pods.ledger.ProbeReply;
 import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
@@ -10,7 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Sends TCP SYNs to pods, and reads their replies from conntrack. It never blocks, and never
@@ -23,7 +26,11 @@ final class SynProbes<K> {
   /** How long a pod has to answer a SYN before that counts as missed. */
   static final Duration TIMEOUT = Duration.ofMillis(400);
 
-  private record Pending<K>(K key, TcpConnection connection, long sentAt) {}
+  private record Pending<K>(K key, TcpConnection syn, Optional<TcpConnection> ack, long sentAt) {
+    Stream<TcpConnection> connections() {
+      return Stream.concat(Stream.of(syn), ack.stream());
+    }
+  }
 
   private final SynSender sender;
   private final BiConsumer<K, ProbeReply> results;
@@ -36,10 +43,27 @@ final class SynProbes<K> {
 
   /** Sends a probe. If the kernel does not send it, it is reported as unanswered at once. */
   void send(K key, IpAddress pod, int port) {
+    send(key, pod, port, false);
+  }
+
+  /**
+   * Sends a probe that also has a bare ACK. A kernel drops the SYN while the server's accept queue
+   * is full, but still resets the ACK, which is reported as a refusal. No ACK is sent if conntrack
+   * would not track it, because the missing entry would look like that reset.
+   */
+  void sendWithAck(K key, IpAddress pod, int port) {
+    send(key, pod, port, ConntrackSettings.current().tracksWithoutSyn());
+  }
+
+  private void send(K key, IpAddress pod, int port, boolean withAck) {
     sender
-        .send(pod, port)
+        .send(pod, port, false)
         .ifPresentOrElse(
-            connection -> pending.add(new Pending<>(key, connection, System.nanoTime())),
+            syn -> {
+              Optional<TcpConnection> ack =
+                  withAck ? sender.send(pod, port, true) : Optional.empty();
+              pending.add(new Pending<>(key, syn, ack, System.nanoTime()));
+            },
             () -> results.accept(key, ProbeReply.NONE));
   }
 
@@ -53,21 +77,25 @@ final class SynProbes<K> {
     List<Pending<K>> probes = List.copyOf(pending);
     pending.clear();
     Map<TcpConnection, Flow> flows =
-        Conntrack.find(probes.stream().map(Pending::connection).toList());
+        Conntrack.find(probes.stream().flatMap(Pending::connections).toList());
     List<TcpConnection> finished = new ArrayList<>();
     for (Pending<K> probe : probes) {
-      Flow flow = flows.get(probe.connection());
-      ProbeReply reply =
-          flow == null
-              ? ProbeReply.REFUSED
-              : flow.answered() ? ProbeReply.ACCEPTED : ProbeReply.NONE;
+      ProbeReply reply = reply(probe, flows);
       if (reply == ProbeReply.NONE && now - probe.sentAt() < TIMEOUT.toNanos()) {
         pending.add(probe);
       } else {
         results.accept(probe.key(), reply);
-        finished.add(probe.connection());
+        probe.connections().forEach(finished::add);
       }
     }
     Conntrack.delete(finished);
+  }
+
+  private static ProbeReply reply(Pending<?> probe, Map<TcpConnection, Flow> flows) {
+    Flow syn = flows.get(probe.syn());
+    if (syn != null && syn.answered()) {
+      return ProbeReply.ACCEPTED;
+    }
+    return probe.connections().allMatch(flows::containsKey) ? ProbeReply.NONE : ProbeReply.REFUSED;
   }
 }

@@ -29,10 +29,18 @@ public record Flow(
   public enum TcpState {
     /** The connection is being opened or closed, or the flow is not TCP. */
     OTHER,
-    ESTABLISHED,
+    /** The client waits for no acknowledgment, and no packet has passed for more than a second. */
+    IDLE,
+    /** The client waits for no acknowledgment, and a packet has passed within a second. */
+    WORKING,
     /**
-     * The connection is established, but the client's last data has not been acknowledged, and no
-     * packet has passed for more than a second.
+     * The client's last data has not been acknowledged, and a packet has passed within a second. A
+     * healthy upload looks like this too.
+     */
+    WAITING,
+    /**
+     * The client's last data has not been acknowledged, and no packet has passed for more than a
+     * second. The fault can be the pod's or the client's.
      */
     STALLED
   }
@@ -48,6 +56,14 @@ public record Flow(
   /** Returns whether this is an established TCP connection, which may be stalled. */
   public boolean isEstablished() {
     return state != TcpState.OTHER;
+  }
+
+  public boolean isWorking() {
+    return state == TcpState.WORKING;
+  }
+
+  public boolean isWaiting() {
+    return state == TcpState.WAITING;
   }
 
   public boolean isStalled() {

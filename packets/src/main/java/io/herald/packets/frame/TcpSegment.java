@@ -54,6 +54,15 @@ public record TcpSegment(
   }
 
   /**
+   * Returns a bare ACK. A kernel that does not know the connection answers it with a reset, even if
+   * the server's accept queue is full.
+   */
+  public static TcpSegment ack(
+      Endpoint source, Endpoint destination, int sequence, int acknowledgment) {
+    return new TcpSegment(source, destination, sequence, acknowledgment, ACK, DEFAULT_HOP_LIMIT);
+  }
+
+  /**
    * Returns a reset (RST). The destination accepts it only if {@code sequence} is the next sequence
    * number that it expects.
    */

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Sends single TCP SYNs through a raw IP socket, so that the kernel routes and tracks them like any
- * packet of this node. No TCP socket belongs to such a SYN. The kernel therefore answers the
- * SYN-ACK with a reset, and the server never accepts a connection. Thread-safe.
+ * Sends single TCP SYNs and bare ACKs through a raw IP socket, so that the kernel routes and tracks
+ * them like any packet of this node. No TCP socket belongs to such a SYN. The kernel therefore
+ * answers the SYN-ACK with a reset, and the server never accepts a connection. Thread-safe.
  */
 public final class RawSyns {
 
@@ -32,8 +32,8 @@ public final class RawSyns {
   private static final int IPV6_ADDRESS_OFFSET = 8;
 
   /**
-   * The lowest source port of the SYNs. Their ports are used in turn, and lie just above those of
-   * the forwarding check, so that the two do not overlap.
+   * The lowest source port of the segments. Their ports are used in turn, and lie just above those
+   * of the forwarding check, so that the two do not overlap.
    */
   private static final int FIRST_PORT = ProbeTarget.LAST_SOURCE_PORT + 1;
 
@@ -42,31 +42,34 @@ public final class RawSyns {
   private int sourcePort = FIRST_PORT;
 
   /**
-   * Sends a SYN without blocking. The result is empty if there is no route, or a firewall refuses
-   * it.
+   * Sends a SYN or a bare ACK from a new port, without blocking. The result is empty if there is no
+   * route, or a firewall refuses it.
    */
-  public synchronized Optional<TcpConnection> send(IpAddress destination, int port) {
+  public synchronized Optional<TcpConnection> send(
+      IpAddress destination, int port, boolean bareAck) {
     sourcePort = sourcePort == LAST_PORT ? FIRST_PORT : sourcePort + 1;
     try {
       Optional<TcpConnection> connection =
           KernelRoutes.Lookup.KERNEL
               .sourceTowards(destination)
               .map(source -> new TcpConnection(source, sourcePort, destination, port));
-      connection.ifPresent(RawSyns::send);
+      connection.ifPresent(each -> send(each, bareAck));
       return connection;
     } catch (IOException | LastErrorException e) {
       return Optional.empty();
     }
   }
 
-  private static void send(TcpConnection connection) {
+  private static void send(TcpConnection connection, boolean bareAck) {
     IpAddress destination = connection.destination();
-    byte[] frame =
-        TcpSegment.syn(
-                new Endpoint(MacAddress.ZERO, connection.source(), connection.sourcePort()),
-                new Endpoint(MacAddress.ZERO, destination, connection.destinationPort()),
-                ThreadLocalRandom.current().nextInt())
-            .encode();
+    var from = new Endpoint(MacAddress.ZERO, connection.source(), connection.sourcePort());
+    var to = new Endpoint(MacAddress.ZERO, destination, connection.destinationPort());
+    var random = ThreadLocalRandom.current();
+    TcpSegment segment =
+        bareAck
+            ? TcpSegment.ack(from, to, random.nextInt(), random.nextInt())
+            : TcpSegment.syn(from, to, random.nextInt());
+    byte[] frame = segment.encode();
     byte[] packet = Arrays.copyOfRange(frame, EthernetFrame.HEADER_LENGTH, frame.length);
     int family = destination.isIpv4() ? AF_INET : AF_INET6;
     ByteBuffer address = ByteBuffer.allocate(SOCKADDR_LENGTH).order(ByteOrder.nativeOrder());

@@ -9,6 +9,7 @@ import io.herald.cluster.onepod.Clients.Group;
 import io.herald.cluster.onepod.Clients.Kind;
 import io.herald.cluster.spread.EchoConnections.Ending;
 import io.herald.cluster.spread.EchoConnections.Outcome;
+import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.SpeakerExpectations;
@@ -50,6 +51,9 @@ class EndedPodsIT extends TrafficFixture {
 
   /** Herald has decided about a pod's connections this long after the pod has left its Service. */
   private static final Duration DECISION = Duration.ofSeconds(12);
+
+  /** The destination of the conntrack entries that only fill the table. */
+  private static final String FILLER = "198.51.100.1";
 
   private static final int TARGET_SECONDS = 10;
 
@@ -238,6 +242,106 @@ class EndedPodsIT extends TrafficFixture {
     }
   }
 
+  /** The pod drops SYNs, fails its readiness probe, and leaves a burst's data unacknowledged. */
+  @Test
+  @Tag("gate")
+  void busyPodsAcceptQueueOverflows_itsOpenConnectionsContinue() {
+    var manifest = pod("busy", c, "busy");
+    var probe = "{tcpSocket: {port: 80}, periodSeconds: 1, failureThreshold: 1}";
+    container(manifest).set("readinessProbe", Json.read(probe));
+    var pod = start(manifest);
+    var addresses = expose("busy");
+    var local = only(Policy.Local, addresses);
+    var others = only(Policy.Cluster, addresses);
+    try (var talking = open(List.of(local.get(0), others.get(0)), Kind.TALKING);
+        var idle = open(addresses, Kind.LISTENING)) {
+      var busy = BusyPod.start(pod, cluster.clientHost(), others.get(0), Target.ECHO_PORT);
+      try (busy) {
+        herald.kubectl("wait pod/busy --for=condition=Ready=false --timeout=30s");
+        pause(7000);
+      }
+      assertEndings("the talking clients of a busy pod", talking.finish(), Ending.FINISHED);
+      assertEndings("the idle clients of a busy pod", idle.finish(), Ending.FINISHED);
+    }
+  }
+
+  /** Only the reset with which its kernel answers a bare ACK shows that the pod runs. */
+  @Test
+  void terminatingPodDropsSynsAndLeavesItsService_itsIdleConnectionsContinue() {
+    var successor = start(pod("successor", a));
+    var manifest = pod("draining", c, "draining");
+    Json.child(manifest, "spec").put("terminationGracePeriodSeconds", 60);
+    container(manifest).set("lifecycle", Json.read("preStop: {exec: {command: [sleep, '50']}}"));
+    var draining = start(manifest);
+    try (var idle = open(expose("draining"), Kind.LISTENING)) {
+      draining.drop("input", "tcp flags & (syn | ack) == syn");
+      herald.kubectl("delete pod --wait=false draining");
+      pause(2000);
+      relabel(draining, successor);
+      Sleep.during(DECISION);
+      assertEndings("a terminating pod drops SYNs", idle.finish(), Ending.FINISHED);
+    } finally {
+      herald.kubectl("delete pod draining --force --wait=false --ignore-not-found");
+    }
+  }
+
+  /**
+   * Neither pod answers a probe, and some clients lose their packets twice. The others talk at
+   * first, which keeps the stalled connections too, and are idle the second time.
+   */
+  @Test
+  void relabelledPodsAnswerNoProbes_andSomeClientsLosePackets_theOthersContinue() {
+    var successor = start(pod("successor", a));
+    var exempt = start(pod("exempt", c, "exempt"));
+    var isolated = start(pod("isolated", c, "isolated"));
+    var addresses = new ArrayList<>(only(Policy.Cluster, expose("isolated")));
+    addresses.addAll(only(Policy.Cluster, expose("exempt", b, "herald.io/probe: 'false'")));
+    try (var idle = open(addresses, Kind.LISTENING)) {
+      int firstPort = Clients.unusedPort().getPort();
+      try (var lossy = open(addresses, Kind.TALKING)) {
+        var lossyPorts = firstPort + "-" + Clients.unusedPort().getPort();
+        try (var talking = open(addresses, Kind.TALKING)) {
+          isolated.drop("input", "tcp flags & (syn | ack) == syn");
+          isolated.drop("output", "tcp flags & rst == rst");
+          relabel(exempt, successor);
+          relabel(isolated, successor);
+          pause(3000);
+          losePackets(lossyPorts);
+          pause(7000); // The lossy clients retransmit after 13 s.
+          assertEndings("clients beside lossy ones", talking.finish(), Ending.FINISHED);
+        }
+        assertThat(lossy.longestPause())
+            .as("the lossy clients' pause")
+            .isGreaterThan(Duration.ofSeconds(5));
+        losePackets(lossyPorts);
+        assertEndings("the lossy clients", lossy.finish(), Ending.FINISHED, Ending.RESET);
+      }
+      assertEndings("idle clients beside lossy ones", idle.finish(), Ending.FINISHED);
+    }
+  }
+
+  @Test
+  @Tag("timed")
+  void podVanishesBesideALargeConntrackTable_justAfterAnotherHasLeft_isResetPromptly() {
+    var successor = start(pod("successor", a));
+    var first = start(pod("first", c, "first"));
+    var second = start(pod("second", c, "second"));
+    var others = only(Policy.Cluster, expose("first"));
+    var addresses = only(Policy.Cluster, expose("second"));
+    try (var staying = open(others, Kind.TALKING);
+        var talking = open(addresses, Kind.TALKING)) {
+      fillConntrack(b, 200_000);
+      join(successor, "second");
+      relabel(first, successor);
+      pause(3000);
+      long ended = vanish(second, End.FORCE_DELETED);
+      assertPromptResets("a pod vanishes beside 200,000 conntrack entries", talking, ended);
+      assertEndings("the relabelled pod's clients", staying.finish(), Ending.FINISHED);
+    } finally {
+      b.namespace().run("conntrack", "-D", "-d", FILLER);
+    }
+  }
+
   @Test
   void podsSendLargeRepliesWhileTheyTerminate_everyReplyArrivesWhole() {
     var names = new String[] {"deleted", "relabelled", "forced"};
@@ -388,6 +492,40 @@ class EndedPodsIT extends TrafficFixture {
       case FORCE_DELETED -> herald.kubectl("delete pod --force --wait=false " + pod.name());
     }
     return System.nanoTime();
+  }
+
+  /**
+   * Stalls the connections from a range of the client's ports for 7 s. Node b sees each one's next
+   * byte, which is then lost on its way to the pod, like the rest of its packets.
+   */
+  private void losePackets(String ports) {
+    var rules =
+        """
+        table inet test {
+          chain test {
+            type filter hook forward priority 0
+            meta l4proto tcp ct original proto-src %s ct direction original drop
+          }
+        }
+        """
+            .formatted(ports);
+    b.namespace().runWithInput(rules, "nft", "-f", "-").orThrow("nft");
+    pause(7000);
+    b.namespace().run("nft", "delete table inet test");
+  }
+
+  private static void fillConntrack(Node node, int entries) {
+    var entry =
+        "-I -p tcp -s 198.18.%d.1 -d %s --sport %d --dport 443 --state ESTABLISHED"
+            + " -u SEEN_REPLY,ASSURED -t 300\n";
+    int batch = 10_000;
+    for (int host = 0; host < entries / batch; host++) {
+      var lines = new StringBuilder();
+      for (int port = 1; port <= batch; port++) {
+        lines.append(entry.formatted(host, FILLER, port));
+      }
+      node.namespace().runWithInput(lines.toString(), "conntrack", "-R", "-").orThrow("conntrack");
+    }
   }
 
   private List<String> expose(String... applications) {

@@ -19,7 +19,7 @@ import java.util.Set;
 final class NodeOutages {
 
   /**
-   * The minimum time for which a node must be dead before the connections to its pods are reset. A
+   * The minimum time for which a node must be dead and show no life before its pods are reset. A
    * paused virtual machine or a replugged cable is back within this time with its connections
    * intact.
    */
@@ -42,6 +42,9 @@ final class NodeOutages {
     long beganAt;
     long lastSilentAt;
     OptionalLong podAnsweredAt = OptionalLong.empty();
+
+    /** The last time at which the node's kernel or one of its pods has answered. */
+    OptionalLong aliveAt = OptionalLong.empty();
 
     /** True if the pod network still works, for example through another interface. */
     boolean podsReachable;
@@ -88,6 +91,9 @@ final class NodeOutages {
     for (String node : silent) {
       Outage outage = outages.get(node);
       outage.lastSilentAt = now;
+      if (nodes.entry(node).kernelAnswered()) {
+        recordLife(node, now);
+      }
       outage.podsReachable = now - outage.podAnsweredAt.orElse(now) >= CONFIRMATION_DELAY.toNanos();
     }
     outages.values().removeIf(outage -> now - outage.lastSilentAt >= RETURN_DELAY.toNanos());
@@ -109,6 +115,19 @@ final class NodeOutages {
     if (needsProbe(node)) {
       outages.get(node).podAnsweredAt = OptionalLong.of(time);
     }
+    recordLife(node, time);
+  }
+
+  /** Records a sign that a silent node still runs, after which the wait for it begins again. */
+  void recordLife(String node, long time) {
+    if (silent.contains(node)) {
+      outages.get(node).aliveAt = OptionalLong.of(time);
+    }
+  }
+
+  /** Returns whether the node is silent, and has shown no life for the whole wait. */
+  boolean isLifeless(String node) {
+    return silent.contains(node) && remainingWait(node, outages.get(node).beganAt) <= 0;
   }
 
   /** Returns whether the node is silent, and none of its pods has accepted a probe since. */
@@ -141,18 +160,25 @@ final class NodeOutages {
 
   NodeCondition condition(String node) {
     if (deadSince.containsKey(node)) {
-      return remainingWait(deadSince.get(node)) > 0 ? NodeCondition.DEAD : NodeCondition.LONG_DEAD;
+      return remainingWait(node, deadSince.get(node)) > 0
+          ? NodeCondition.DEAD
+          : NodeCondition.LONG_DEAD;
     }
     return hidesPods(node) ? NodeCondition.SILENT : NodeCondition.UP;
   }
 
   /** Returns the nanoseconds until a dead node becomes long dead, or {@code Long.MAX_VALUE}. */
   long nextChangeIn() {
-    return deadSince.values().stream()
-        .mapToLong(this::remainingWait)
+    return deadSince.keySet().stream()
+        .mapToLong(node -> remainingWait(node, deadSince.get(node)))
         .filter(remaining -> remaining > 0)
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /** Returns the remaining wait for a silent node, which begins again with each sign of life. */
+  private long remainingWait(String node, long since) {
+    return Math.max(remainingWait(since), remainingWait(outages.get(node).aliveAt.orElse(since)));
   }
 
   /**

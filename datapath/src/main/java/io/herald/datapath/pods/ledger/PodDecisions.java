@@ -19,8 +19,8 @@ import java.util.TreeSet;
  * @param detours the ports of which some pods are skipped
  * @param held the ports whose packets are dropped if no node knows their connection
  * @param deletions the conntrack entries that must be deleted once the detours are in effect
- * @param probes for each silent node that a held port waits for, the probe of one of its pods. An
- *     answer ends the wait, because it shows that the pod network still works
+ * @param probes for each node that is dead or that a held port waits for, the probe of one of its
+ *     pods. An answer shows that the pod network still works
  */
 public record PodDecisions(
     List<Detour> detours, Set<HeldPort> held, Set<Deletion> deletions, Map<String, Check> probes) {
@@ -28,18 +28,14 @@ public record PodDecisions(
   /** A TCP port of a Service's address. */
   public record HeldPort(IpAddress address, int port) {}
 
-  /**
-   * The conntrack entries that lead from a Service port to one pod.
-   *
-   * @param answeredTcpToo whether TCP connections that the pod has answered are included
-   */
-  public record Deletion(ServicePod pod, ServicePort port, boolean answeredTcpToo) {}
+  /** The conntrack entries that lead from a Service port to one pod, as far as they are covered. */
+  public record Deletion(ServicePod pod, ServicePort port, Evidence evidence) {}
 
   /**
    * A test of whether a pod still runs.
    *
-   * @param probePort the pod's port to which a SYN must be sent, or empty if it gets no probe
-   * @param connections the connections to look up in conntrack, to see whether one has stalled
+   * @param probePort the pod's port to which a probe must be sent, or empty if it gets no probe
+   * @param connections the connections to look up in conntrack, to see which work or have stalled
    */
   public record Check(ServicePod pod, OptionalInt probePort, List<TcpConnection> connections) {}
 

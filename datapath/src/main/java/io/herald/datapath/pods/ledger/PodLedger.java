@@ -9,6 +9,7 @@ import io.herald.datapath.pods.ledger.Treatment.NodeCondition;
 import io.herald.datapath.pods.ledger.Treatment.PodCondition;
 import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.noderules.NodeRulesAddress.Port;
@@ -41,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link Sweep} finds the connections that this node has to the pods that may have ended.
  * Those are the pods that have left, even before the speaker started, and those that are
- * {@linkplain NodeRulesAddress#isFailing failing}. Such a pod is then checked until it has ended or
- * has no connections. Not thread-safe; times are those of {@link System#nanoTime}.
+ * {@linkplain NodeRulesAddress#isFailing failing}. Such a pod is then checked for as long as it has
+ * connections. Not thread-safe; times are those of {@link System#nanoTime}.
  */
 public final class PodLedger {
 
@@ -69,8 +70,8 @@ public final class PodLedger {
 
   /**
    * How long a pod that has left its Service or stopped being ready is checked at every {@link
-   * #CHECK_INTERVAL}. Afterwards, it is checked only when the caller's loop runs anyway, until it
-   * misses a probe.
+   * #CHECK_INTERVAL}. Afterwards, it is checked only when the caller's loop runs anyway, unless it
+   * is {@linkplain PodRecord#isUndecided undecided}.
    */
   private static final Duration FREQUENT_CHECK_PERIOD = Duration.ofSeconds(10);
 
@@ -84,6 +85,7 @@ public final class PodLedger {
   private final Map<IpAddress, Map<IpAddress, PodRecord>> records = new HashMap<>();
   private List<NodeRulesAddress> table = List.of();
   private Map<IpAddress, NodeRulesAddress> entries = Map.of();
+  private Map<String, Long> boots = Map.of();
 
   /**
    * Creates an empty ledger.
@@ -107,12 +109,18 @@ public final class PodLedger {
    * @param next the announced addresses with their pods
    * @param declaredDeadAt for each dead node, the time since which it has been declared dead
    *     without interruption
+   * @param nextBoots identifies the present boot of each node's kernel, with 0 if it is unknown
    */
   public void update(
-      List<NodeRulesAddress> next, Map<String, Long> declaredDeadAt, NodeView nodes, long now) {
+      List<NodeRulesAddress> next,
+      Map<String, Long> declaredDeadAt,
+      NodeView nodes,
+      Map<String, Long> nextBoots,
+      long now) {
     Set<String> interrupted = outages.update(declaredDeadAt, nodes, now);
-    // When the table stops being empty, treat this node as if it had been silent. A speaker that
-    // starts cannot know whether its node has rebooted, and the table may still list its old pods.
+    // When the table stops being empty, treat this node as if it had been silent. Its pods are
+    // then swept as soon as they leave, because the table may still list those from before a
+    // reboot.
     if (table.isEmpty() && !next.isEmpty()) {
       interrupted.add(self);
     }
@@ -124,6 +132,8 @@ public final class PodLedger {
     }
     records.forEach(
         (address, pods) -> pods.values().forEach(pod -> applyOutages(address, pod, now)));
+    boots = nextBoots;
+    allRecords().forEach(pod -> pod.recordBoot(boots.getOrDefault(pod.node, 0L)));
     dropOldRecords(now);
   }
 
@@ -164,7 +174,7 @@ public final class PodLedger {
     Map<IpAddress, PodRecord> pods = recordsOf(address);
     before.allPods().orElse(Set.of()).stream()
         .filter(pod -> listed.isPresent() && !listed.get().contains(pod))
-        .forEach(pod -> pods.computeIfAbsent(pod, unused -> new PodRecord("", now)));
+        .forEach(pod -> pods.computeIfAbsent(pod, unused -> newRecord("", now)));
     for (IpAddress ip : List.copyOf(pods.keySet())) {
       PodRecord pod = pods.get(ip);
       Listing listing =
@@ -187,16 +197,17 @@ public final class PodLedger {
         }
         if (listing == Listing.LEFT) {
           pod.terminating = before.isTerminating(ip);
-          schedule.recordDeparture(address, pod.interrupted, now);
+          schedule.recordDeparture(new ServicePod(address, ip), pod.interrupted, now);
+        } else if (listing == Listing.READY) {
+          pod.recordRunning();
         }
         pod.listing = listing;
         pod.changedAt = now;
       }
     }
-    if (before.allPods().orElse(Set.of()).stream()
-        .anyMatch(pod -> mayHaveCompleted(after, pod) && !before.isFailing(pod))) {
-      schedule.recordDeparture(address, false, now);
-    }
+    before.allPods().orElse(Set.of()).stream()
+        .filter(pod -> mayHaveCompleted(after, pod) && !before.isFailing(pod))
+        .forEach(pod -> schedule.recordDeparture(new ServicePod(address, pod), false, now));
     if (before.ports().isEmpty() && !after.ports().isEmpty()) {
       schedule.recordFirstReadyPod(now);
     }
@@ -207,13 +218,17 @@ public final class PodLedger {
     return entry.probed() && entry.isFailing(pod);
   }
 
+  private PodRecord newRecord(String node, long now) {
+    return new PodRecord(node, boots.getOrDefault(node, 0L), now);
+  }
+
   /** Gives the matching ready pods of an entry a record, unless they have one. */
   private void addRecords(NodeRulesAddress entry, Predicate<Pod> wanted, long now) {
     for (Port port : entry.ports()) {
       for (Pod pod : byAddress(pods(port)).values()) {
         if (wanted.test(pod)) {
           recordsOf(entry.address())
-              .computeIfAbsent(pod.address(), unused -> new PodRecord(pod.node(), now))
+              .computeIfAbsent(pod.address(), unused -> newRecord(pod.node(), now))
               .ports
               .put(port.port(), pod.port());
         }
@@ -223,7 +238,7 @@ public final class PodLedger {
 
   private void recordInterruption(Set<String> nodes, long now) {
     table.forEach(entry -> addRecords(entry, pod -> nodes.contains(pod.node()), now));
-    allRecords().filter(pod -> nodes.contains(pod.node)).forEach(PodRecord::recordInterruption);
+    allRecords().filter(pod -> nodes.contains(pod.node)).forEach(pod -> pod.interrupted = true);
   }
 
   /**
@@ -240,15 +255,15 @@ public final class PodLedger {
   }
 
   /**
-   * Returns whether an outage explains why a pod does not answer. A pod on a silent node can count
-   * as ended only if it has left its Service, and if its clients have a ready pod to reconnect to.
-   * For a pod that is exempt from probes, the outage also counts just after the node has returned,
-   * because a connection stays stalled until its client retransmits.
+   * Returns whether an outage explains why a pod does not answer. A pod on a silent node is judged
+   * only if its clients have a ready pod to reconnect to, and if it has left its Service or its
+   * node still shows life. For a pod that is exempt from probes, the outage also counts just after
+   * the node has returned, because a connection stays stalled until its client retransmits.
    */
   private boolean isExplainedByOutage(IpAddress address, PodRecord pod) {
     return outages.isBrieflySilent(pod.node, !pod.probed)
-        || (outages.isSilent(pod.node)
-            && (pod.listing != Listing.LEFT || readyPorts(address).isEmpty()));
+        || (outages.isSilent(pod.node) && readyPorts(address).isEmpty())
+        || (outages.isLifeless(pod.node) && pod.listing != Listing.LEFT);
   }
 
   private void dropOldRecords(long now) {
@@ -284,7 +299,9 @@ public final class PodLedger {
       addresses.addAll(entries.keySet());
     }
     records.keySet().stream()
-        .filter(address -> records.get(address).values().stream().anyMatch(PodRecord::hasEnded))
+        .filter(
+            address ->
+                records.get(address).values().stream().anyMatch(pod -> pod.evidence().isPresent()))
         .forEach(addresses::add);
     PodDecisions decisions = PodDecisions.empty();
     for (IpAddress address : addresses) {
@@ -328,20 +345,26 @@ public final class PodLedger {
       boolean avoided = treatment == Treatment.SKIP || treatment == Treatment.RESET;
       if (avoided && (isReady || (node.isDead() && wasJustWithdrawn(history, now)))) {
         skipped.add(pod);
-        result.deletions().add(new Deletion(key, port.port(), false));
+        result.deletions().add(new Deletion(key, port.port(), Evidence.SKIPPED));
       } else if (isReady) {
         live.add(pod);
       }
+      Optional<Evidence> evidence = history == null ? Optional.empty() : history.evidence();
       if (treatment == Treatment.RESET) {
-        result.deletions().add(new Deletion(key, port.port(), true));
+        evidence = evidence.filter(Evidence::isProof).or(() -> Optional.of(Evidence.DEAD_NODE));
       }
-      if (treatment == Treatment.HOLD && tcp) {
+      evidence.ifPresent(each -> result.deletions().add(new Deletion(key, port.port(), each)));
+      boolean held = treatment == Treatment.HOLD && tcp;
+      if (held) {
         result.held().add(new HeldPort(address, port.port().port()));
-        if (isReady && entries.get(address).probed() && outages.needsProbe(pod.node())) {
-          result
-              .probes()
-              .putIfAbsent(pod.node(), new Check(key, OptionalInt.of(pod.port()), List.of()));
-        }
+      }
+      boolean listed = history == null || history.listing != Listing.LEFT;
+      if (((held && isReady && outages.needsProbe(pod.node()))
+              || (tcp && listed && avoided && node.isDead()))
+          && entries.get(address).probed()) {
+        result
+            .probes()
+            .putIfAbsent(pod.node(), new Check(key, OptionalInt.of(pod.port()), List.of()));
       }
     }
     if (!skipped.isEmpty() && !live.isEmpty()) {
@@ -418,7 +441,7 @@ public final class PodLedger {
           new Check(
               key,
               pod.probed ? OptionalInt.of(pod.connections.get(0).podPort()) : OptionalInt.empty(),
-              pod.needsStall()
+              pod.needsLookup()
                   ? pod.connections.stream().map(Flow::connection).toList()
                   : List.of()));
     }
@@ -436,24 +459,50 @@ public final class PodLedger {
    */
   public void recordProbe(ServicePod key, ProbeReply reply, long now) {
     PodRecord pod = records.getOrDefault(key.address(), Map.of()).get(key.pod());
-    if (pod != null && !pod.connections.isEmpty()) {
-      pod.recordProbe(reply != ProbeReply.NONE);
+    if (pod != null && reply != ProbeReply.NONE) {
+      pod.recordRunning();
+    } else if (pod != null && !pod.connections.isEmpty()) {
+      pod.recordMissedProbe();
     }
     if (pod != null && reply == ProbeReply.ACCEPTED) {
       outages.recordAnswer(pod.node, now);
     }
   }
 
-  /** Records the conntrack entry of a connection that a {@link Check} has named. */
-  public void recordConnection(Flow flow) {
-    PodRecord pod = records.getOrDefault(flow.destination(), Map.of()).get(flow.pod());
-    if (pod != null && !pod.connections.isEmpty() && flow.isStalled()) {
-      pod.recordStall();
+  /**
+   * Records the conntrack entries of the connections that a check has named.
+   *
+   * @return the stalled connections whose entries must be deleted now, by their reason
+   */
+  public Map<Reset, List<Flow>> recordLookup(
+      Check check, Map<TcpConnection, Flow> conntrack, long now) {
+    ServicePod key = check.pod();
+    PodRecord pod = records.getOrDefault(key.address(), Map.of()).get(key.pod());
+    if (pod == null || check.connections().isEmpty()) {
+      return Map.of();
     }
+    // A connection whose entry was deleted can have a new one that leads to another pod.
+    List<Flow> flows =
+        check.connections().stream()
+            .map(conntrack::get)
+            .filter(flow -> flow != null && flow.pod().equals(key.pod()))
+            .toList();
+    pod.recordLookup(flows);
+    List<Flow> stalled = flows.stream().filter(Flow::isStalled).toList();
+    Optional<Evidence> evidence = pod.evidence();
+    if (evidence.isEmpty() || stalled.isEmpty()) {
+      return Map.of();
+    }
+    schedule.recordReset(key.pod(), now);
+    return Map.of(new Reset(key, evidence.get()), stalled);
   }
 
-  /** Returns a sweep that applies these decisions to conntrack. */
-  public Sweep newSweep(PodDecisions decisions) {
+  /**
+   * Returns a sweep that applies these decisions to conntrack.
+   *
+   * @param targets the pods of a targeted sweep, or an empty set for a full one
+   */
+  public Sweep newSweep(Set<IpAddress> targets, PodDecisions decisions, long now) {
     Map<IpAddress, Set<IpAddress>> listed = new HashMap<>();
     // An address that the table has dropped has no pods, but may still have connections.
     records.keySet().stream()
@@ -462,27 +511,41 @@ public final class PodLedger {
     table.forEach(entry -> entry.allPods().ifPresent(pods -> listed.put(entry.address(), pods)));
     Map<IpAddress, NodeRulesAddress> current = entries;
     return new Sweep(
+        targets,
         decisions.deletions(),
         listed,
         (address, pod) ->
-            current.containsKey(address) && mayHaveCompleted(current.get(address), pod));
+            current.containsKey(address) && mayHaveCompleted(current.get(address), pod),
+        now);
   }
 
-  /** Records the connections that a finished sweep has collected. */
+  /**
+   * Records the connections that a finished sweep has collected. A full sweep can finish after a
+   * targeted one that began later, and then leaves that sweep's pods as they are.
+   */
   public void recordSweep(Sweep sweep, long now) {
-    Map<ServicePod, List<Flow>> found = sweep.collected();
+    Map<ServicePod, Sample> found = new HashMap<>(sweep.collected());
     records.forEach(
         (address, pods) ->
             pods.forEach(
                 (ip, pod) -> {
-                  if (!found.containsKey(new ServicePod(address, ip))) {
-                    pod.forgetConnections();
+                  var key = new ServicePod(address, ip);
+                  if (sweep.spared().contains(key)) {
+                    outages.recordLife(pod.node, now);
+                  }
+                  if (pod.sweptAt.isPresent() && pod.sweptAt.getAsLong() - sweep.startedAt() > 0) {
+                    found.remove(key);
+                  } else if (sweep.covers(ip)) {
+                    pod.sweptAt = OptionalLong.of(sweep.startedAt());
+                    if (!found.containsKey(key)) {
+                      pod.forgetConnections();
+                    }
                   }
                 }));
-    found.forEach((key, flows) -> recordConnections(key, flows, now));
+    found.forEach((key, sample) -> recordSample(key, sample, sweep.startedAt(), now));
   }
 
-  private void recordConnections(ServicePod key, List<Flow> flows, long now) {
+  private void recordSample(ServicePod key, Sample sample, long sweptAt, long now) {
     NodeRulesAddress entry = entries.get(key.address());
     boolean left =
         entry == null || entry.allPods().filter(all -> !all.contains(key.pod())).isPresent();
@@ -493,13 +556,13 @@ public final class PodLedger {
     Map<IpAddress, PodRecord> pods = recordsOf(key.address());
     boolean probed =
         entry == null ? pods.values().stream().allMatch(pod -> pod.probed) : entry.probed();
-    PodRecord pod = pods.computeIfAbsent(key.pod(), unused -> new PodRecord("", now));
+    PodRecord pod = pods.computeIfAbsent(key.pod(), unused -> newRecord("", now));
     pod.listing = left ? Listing.LEFT : Listing.NOT_READY;
     pod.probed = probed;
-    pod.connections = flows;
-    for (Flow flow : flows) {
+    pod.sweptAt = OptionalLong.of(sweptAt);
+    pod.recordSample(sample);
+    for (Flow flow : sample.flows()) {
       pod.ports.put(new ServicePort(Ports.TCP, flow.port()), flow.podPort());
-      recordConnection(flow);
     }
   }
 
@@ -512,8 +575,7 @@ public final class PodLedger {
         allRecords()
             .filter(pod -> !pod.connections.isEmpty())
             .anyMatch(
-                pod ->
-                    pod.isMissingProbes() || now - pod.changedAt < FREQUENT_CHECK_PERIOD.toNanos());
+                pod -> pod.isUndecided() || now - pod.changedAt < FREQUENT_CHECK_PERIOD.toNanos());
     return Math.min(outages.nextChangeIn(), watching ? CHECK_INTERVAL.toNanos() : Long.MAX_VALUE);
   }
 

@@ -5,6 +5,7 @@ import io.herald.model.snapshot.ServicePort;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -13,7 +14,10 @@ import java.util.OptionalLong;
  */
 final class PodRecord {
 
-  /** The number of probes in a row that a pod must miss to count as ended. */
+  /**
+   * The number of probes in a row that a pod must miss, and of lookups in a row that must find no
+   * working connection, before any of its connections is reset.
+   */
   static final int REQUIRED_MISSES = 3;
 
   /** How the allocator's table lists the pod. */
@@ -47,50 +51,78 @@ final class PodRecord {
   /** True if the pod was terminating when it left its Service. */
   boolean terminating;
 
-  /** True if the pod's node has fallen silent, so that it may have rebooted. */
+  /** True if the pod's node has fallen silent since the record was created. */
   boolean interrupted;
 
   /** Some of the established connections that this node has to the pod, if it may have ended. */
   List<Flow> connections = List.of();
 
+  /** The time at which the sweep began that last looked for the pod's connections. */
+  OptionalLong sweptAt = OptionalLong.empty();
+
   OptionalLong checkedAt = OptionalLong.empty();
+
+  /** The boot of its node in which the pod is known to have run, or 0 if that is unknown. */
+  private long boot;
+
+  private boolean rebooted;
   private int missedProbes;
+  private int quietLookups;
+  private boolean hasOtherConnections;
 
-  /** True if the pod was already missing its probes when its node last fell silent. */
-  private boolean dropsProbes;
-
+  // These two flags describe the connections as they were last seen.
+  private boolean waiting;
   private boolean stalled;
 
-  PodRecord(String node, long now) {
+  PodRecord(String node, long boot, long now) {
     this.node = node;
+    this.boot = boot;
     changedAt = now;
   }
 
-  /**
-   * Records that the pod's node has fallen silent. That is no sign against a pod that was already
-   * missing its probes, because those would show nothing new after the node's return.
-   */
-  void recordInterruption() {
-    interrupted |= missedProbes < REQUIRED_MISSES && !dropsProbes;
-    dropsProbes = !interrupted;
-  }
-
-  void recordProbe(boolean answered) {
-    if (answered) {
-      dropsProbes = false;
-      clearEvidence();
-    } else {
-      missedProbes++;
+  /** Records the present boot of the pod's node, which is 0 if it is unknown. */
+  void recordBoot(long current) {
+    if (current != 0) {
+      rebooted |= boot != 0 && boot != current;
+      boot = current;
     }
   }
 
-  /** Records that the pod has left a client's data unacknowledged. */
-  void recordStall() {
-    stalled = true;
+  /** Records that a pod runs at this IP address, so that an earlier reboot proves nothing. */
+  void recordRunning() {
+    rebooted = false;
+    clearEvidence();
+  }
+
+  void recordMissedProbe() {
+    missedProbes++;
+  }
+
+  /** Replaces the connections by those that a sweep has collected. */
+  void recordSample(Sample sample) {
+    connections = sample.flows();
+    hasOtherConnections = sample.isPartial();
+    recordStates(connections);
+  }
+
+  /** Records the present conntrack entries of the {@link #connections}. */
+  void recordLookup(List<Flow> flows) {
+    quietLookups = Math.min(quietLookups + 1, REQUIRED_MISSES);
+    recordStates(flows);
+  }
+
+  private void recordStates(List<Flow> flows) {
+    waiting = flows.stream().anyMatch(Flow::isWaiting);
+    stalled = flows.stream().anyMatch(Flow::isStalled);
+    if (flows.stream().anyMatch(Flow::isWorking)) {
+      quietLookups = 0;
+    }
   }
 
   void clearEvidence() {
     missedProbes = 0;
+    quietLookups = 0;
+    waiting = false;
     stalled = false;
   }
 
@@ -100,31 +132,41 @@ final class PodRecord {
     clearEvidence();
   }
 
-  /** Returns whether the pod has missed a probe, but not yet enough of them. */
-  boolean isMissingProbes() {
-    return missedProbes > 0 && missedProbes < REQUIRED_MISSES;
+  /**
+   * Returns whether the connections must be looked up, because no probe shows that the pod runs.
+   */
+  boolean needsLookup() {
+    return !probed || missedProbes > 0;
   }
 
-  /** Returns whether a stalled connection would be evidence that the pod has ended. */
-  boolean needsStall() {
-    return !stalled && (!probed || missedProbes > 0);
+  /** Returns whether the next few checks can lead to a reset, so that they must come soon. */
+  boolean isUndecided() {
+    return (missedProbes > 0 && missedProbes < REQUIRED_MISSES)
+        || (needsLookup() && quietLookups > 0 && (quietLookups < REQUIRED_MISSES || waiting));
   }
 
   /**
-   * Returns whether the pod has stopped. Two signs must agree, because each can mislead. A
-   * terminating pod can be relabelled or deleted by force, and still send data. A silent node may
-   * only have been paused. A NetworkPolicy can drop the probes of a relabelled pod whose
-   * connections work.
+   * Returns the evidence against the pod, which is empty while it shows any sign of life.
    *
-   * <p>A pod that is still listed needs a stalled connection as the second sign. For a pod that has
-   * left and may not be probed, a stalled connection decides alone.
+   * <p>Silence alone is no proof, because a NetworkPolicy can drop the probes of a pod whose
+   * clients are idle. Neither is the history alone, because a terminating pod can be relabelled or
+   * deleted by force, and still send data. A stall can be the client's fault, so it counts only
+   * against its own connection.
    */
-  boolean hasEnded() {
-    if (listing != Listing.LEFT) {
-      return missedProbes >= REQUIRED_MISSES && stalled;
+  Optional<Evidence> evidence() {
+    if (quietLookups < REQUIRED_MISSES || (probed && missedProbes < REQUIRED_MISSES)) {
+      return Optional.empty();
     }
-    return probed
-        ? missedProbes >= REQUIRED_MISSES && (terminating || interrupted || stalled)
-        : stalled;
+    if (probed && listing == Listing.LEFT && (terminating || rebooted)) {
+      return Optional.of(terminating ? Evidence.TERMINATED : Evidence.REBOOTED);
+    }
+    // Only a sweep can find a stall among the connections that are not looked up.
+    return stalled || hasOtherConnections
+        ? Optional.of(probed ? Evidence.STALLED : Evidence.STALLED_WITHOUT_PROBES)
+        : Optional.empty();
+  }
+
+  boolean hasEnded() {
+    return evidence().filter(Evidence::isProof).isPresent();
   }
 }

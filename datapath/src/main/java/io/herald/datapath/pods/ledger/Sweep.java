@@ -5,17 +5,19 @@ import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over the whole conntrack table. It selects the entries to delete, and collects the
- * connections to pods that may have ended.
+ * One pass over conntrack. It selects the entries to delete, and collects the connections to pods
+ * that may have ended. A <i>targeted</i> sweep sees the entries of a few pods, and a <i>full</i>
+ * sweep sees all. No sweep deletes the entry of a working connection.
  *
  * <p>Besides the {@link Deletion}s, it deletes every unanswered TCP entry that leads to no listed
  * pod. A node that has rebooted creates such an entry if a retransmission arrives before kube-proxy
@@ -32,43 +34,70 @@ public final class Sweep {
   static final int MAX_PODS = 1024;
 
   /**
-   * The most connections that are collected for one pod. If any is stalled, one of those is
-   * included.
+   * With more pods than this, reading the whole table once is faster than filtering it for each.
    */
-  static final int MAX_CONNECTIONS_PER_POD = 64;
+  static final int MAX_FILTERED_PODS = 16;
 
-  private final Set<Deletion> deletions;
+  private record PodPort(ServicePod pod, ServicePort port) {}
+
+  private final Set<IpAddress> targets;
+  private final long startedAt;
+  private final Map<PodPort, Evidence> deletions = new HashMap<>();
   private final Map<IpAddress, Set<IpAddress>> listedPods;
   private final BiPredicate<IpAddress, IpAddress> mayHaveCompleted;
-  private final Map<ServicePod, List<Flow>> found = new HashMap<>();
+  private final Map<ServicePod, Sample> found = new HashMap<>();
   private final Set<IpAddress> addressesInUse = new HashSet<>();
-  private int unlistedDeleted;
+  private final Map<Reset, Integer> resets = new HashMap<>();
+  private final Set<ServicePod> spared = new HashSet<>();
+  private final Set<IpAddress> abandonedPods = new HashSet<>();
 
   /**
    * Creates a sweep that has seen no entry yet.
    *
+   * @param targets the pods of a targeted sweep, or an empty set for a full one
+   * @param deletions are applied only to the targets. A full sweep can take so long that the
+   *     evidence would be outdated
    * @param listedPods the pods of each address for which the table lists them all
    * @param mayHaveCompleted takes an address and a listed pod, and returns whether the pod may have
    *     ended
    */
   Sweep(
+      Set<IpAddress> targets,
       Set<Deletion> deletions,
       Map<IpAddress, Set<IpAddress>> listedPods,
-      BiPredicate<IpAddress, IpAddress> mayHaveCompleted) {
-    this.mayHaveCompleted = mayHaveCompleted;
-    this.deletions = deletions;
+      BiPredicate<IpAddress, IpAddress> mayHaveCompleted,
+      long now) {
+    this.targets = targets;
     this.listedPods = listedPods;
+    this.mayHaveCompleted = mayHaveCompleted;
+    startedAt = now;
+    for (Deletion deletion : deletions) {
+      if (targets.contains(deletion.pod().pod())) {
+        this.deletions.merge(
+            new PodPort(deletion.pod(), deletion.port()),
+            deletion.evidence(),
+            BinaryOperator.maxBy(Comparator.naturalOrder()));
+      }
+    }
+  }
+
+  /** Returns the pods whose entries the kernel must supply, or an empty set for the whole table. */
+  public Set<IpAddress> filter() {
+    return targets.size() > MAX_FILTERED_PODS ? Set.of() : targets;
   }
 
   /** Records a conntrack entry, and returns whether it must be deleted. */
   public boolean visit(Flow flow) {
-    if (!flow.isTcp() && !flow.isUdp()) {
+    if ((!flow.isTcp() && !flow.isUdp()) || !covers(flow.pod())) {
       return false;
     }
     Set<IpAddress> listed = listedPods.get(flow.destination());
     boolean unlisted = flow.isTcp() && listed != null && !listed.contains(flow.pod());
-    if (isSelected(flow) || (unlisted && !flow.answered())) {
-      unlistedDeleted += unlisted && flow.isEstablished() ? 1 : 0;
+    Evidence evidence = evidenceAgainst(flow);
+    if (evidence != null && flow.isWorking()) {
+      spared.add(podOf(flow));
+    } else if (evidence != null || (unlisted && !flow.answered())) {
+      recordDeletion(flow, evidence, unlisted);
       return true;
     }
     if (listed != null && flow.isEstablished()) {
@@ -83,44 +112,71 @@ public final class Sweep {
     return false;
   }
 
-  private boolean isSelected(Flow flow) {
+  private @Nullable Evidence evidenceAgainst(Flow flow) {
     if (deletions.isEmpty()) {
-      return false;
+      return null;
     }
-    var pod = new ServicePod(flow.destination(), flow.pod());
     var port = new ServicePort(flow.isTcp() ? Ports.TCP : Ports.UDP, flow.port());
-    return deletions.contains(new Deletion(pod, port, true))
-        || ((flow.isUdp() || !flow.answered())
-            && deletions.contains(new Deletion(pod, port, false)));
+    Evidence evidence = deletions.get(new PodPort(podOf(flow), port));
+    return evidence != null && evidence.covers(flow) ? evidence : null;
+  }
+
+  private void recordDeletion(Flow flow, @Nullable Evidence evidence, boolean unlisted) {
+    if (!flow.isEstablished()) {
+      return;
+    }
+    if (evidence != null && flow.answered()) {
+      resets.merge(new Reset(podOf(flow), evidence), 1, Integer::sum);
+    }
+    if (unlisted || (evidence != null && evidence.needsStall())) {
+      abandonedPods.add(flow.pod());
+    }
   }
 
   private void collect(Flow flow) {
-    var pod = new ServicePod(flow.destination(), flow.pod());
+    ServicePod pod = podOf(flow);
     if (found.size() < (flow.isStalled() ? 2 * MAX_PODS : MAX_PODS) || found.containsKey(pod)) {
-      List<Flow> flows = found.computeIfAbsent(pod, unused -> new ArrayList<>());
-      if (flows.size() < MAX_CONNECTIONS_PER_POD) {
-        flows.add(flow);
-      } else if (flow.isStalled()) {
-        flows.set(0, flow);
-      }
+      found.computeIfAbsent(pod, unused -> new Sample()).add(flow);
     }
   }
 
-  Set<Deletion> deletions() {
-    return deletions;
+  private static ServicePod podOf(Flow flow) {
+    return new ServicePod(flow.destination(), flow.pod());
   }
 
-  Map<ServicePod, List<Flow>> collected() {
+  boolean isFull() {
+    return targets.isEmpty();
+  }
+
+  boolean covers(IpAddress pod) {
+    return isFull() || targets.contains(pod);
+  }
+
+  long startedAt() {
+    return startedAt;
+  }
+
+  Map<ServicePod, Sample> collected() {
     return found;
   }
 
-  /** Returns the Service addresses to which this node has an established connection. */
+  /** Returns the Service addresses to which the sweep has seen an established connection. */
   Set<IpAddress> addressesInUse() {
     return addressesInUse;
   }
 
-  /** Returns whether the sweep has deleted an established connection to an unlisted pod. */
-  boolean hasResetUnlistedPods() {
-    return unlistedDeleted > 0;
+  /** Returns how many established connections were deleted for each pod. */
+  public Map<Reset, Integer> resets() {
+    return resets;
+  }
+
+  /** Returns the pods that seemed to have ended, but have a working connection. */
+  Set<ServicePod> spared() {
+    return spared;
+  }
+
+  /** Returns the pods that have lost a connection, and that no detour keeps kube-proxy from. */
+  Set<IpAddress> abandonedPods() {
+    return abandonedPods;
   }
 }

@@ -3,29 +3,32 @@ package io.herald.datapath.pods.ledger;
 import io.herald.datapath.pods.ledger.PodDecisions.Deletion;
 import io.herald.model.net.IpAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Decides when a {@link Sweep} runs. A sweep reads the whole conntrack table, which can have
- * millions of entries, so it runs only for a reason:
+ * Decides when a {@link Sweep} runs. Conntrack can have millions of entries, so a sweep runs only
+ * for a reason:
  *
  * <ul>
- *   <li>at once, if there are entries to delete;
- *   <li>soon, if a pod has left an address to which this node may have connections, or if an
- *       address has got its first ready pod;
- *   <li>within {@link #MAX_DELAY} after any other pod has left, and for as long as there are
- *       connections to such a pod. This also covers clients inside the cluster.
+ *   <li>A targeted sweep runs at once for the pods that have entries to delete, or that have left
+ *       an address to which this node may have connections. {@link TargetedSchedule} paces these
+ *       sweeps, and they never wait for a full one.
+ *   <li>A full sweep runs soon if an address has got its first ready pod. It runs within {@link
+ *       #MAX_DELAY} after any pod has left, and for as long as there are connections to such a pod.
+ *       This also covers clients inside the cluster.
  * </ul>
  *
  * <p>Not thread-safe; times are those of {@link System#nanoTime}.
  */
 public final class SweepSchedule {
 
-  /** The shortest pause after a sweep, unless there are new entries to delete. */
+  /** The shortest pause after a full sweep, and after a failure. */
   static final Duration MIN_PAUSE = Duration.ofSeconds(3);
 
   /**
@@ -39,25 +42,18 @@ public final class SweepSchedule {
   /** How long the rules that record clients' SYNs may need to cover a new address. */
   static final Duration SAMPLING_DELAY = Duration.ofSeconds(5);
 
-  /** The addresses that have lost a pod since the last sweep began. */
-  private final Set<IpAddress> changed = new HashSet<>();
+  private final TargetedSchedule targeted = new TargetedSchedule();
+
+  /** The pods that have left each address, and that no sweep has been requested for. */
+  private final Map<IpAddress, Set<IpAddress>> departed = new HashMap<>();
 
   /** For each address, the latest time at which this node may have had a connection to it. */
   private final Map<IpAddress, Long> usedAt = new HashMap<>();
 
-  private Set<Deletion> applied = Set.of();
   private OptionalLong dueAt = OptionalLong.empty();
   private OptionalLong pausedUntil = OptionalLong.empty();
   private OptionalLong lastDepartureAt = OptionalLong.empty();
-  private boolean repeatsDeletions;
-  private boolean failing;
-  private long startedAt;
-
-  /**
-   * The delay of the next repetition after a reset. It doubles after each sweep, and the
-   * repetitions end when it reaches {@link #MAX_DELAY}.
-   */
-  private long repetitionDelay = Long.MAX_VALUE;
+  private boolean running;
 
   void recordNewAddress(IpAddress address, long now) {
     usedAt.put(address, now + SAMPLING_DELAY.toNanos());
@@ -67,9 +63,8 @@ public final class SweepSchedule {
   /** Records that a client has opened a connection to this address through this node. */
   public void recordClient(IpAddress address, long now) {
     usedAt.merge(address, now, (before, next) -> before - next > 0 ? before : next);
-    if (changed.contains(address)) {
-      request(now);
-    }
+    departed.getOrDefault(address, Set.of()).forEach(targeted::request);
+    departed.remove(address);
   }
 
   /**
@@ -78,15 +73,24 @@ public final class SweepSchedule {
    * @param interrupted whether the pod's node has been silent. Clients then retransmit to other
    *     nodes, which creates conntrack entries without a SYN
    */
-  void recordDeparture(IpAddress address, boolean interrupted, long now) {
-    changed.add(address);
+  void recordDeparture(ServicePod pod, boolean interrupted, long now) {
     lastDepartureAt = OptionalLong.of(now);
-    request(interrupted || usedAt.containsKey(address) ? now : now + MAX_DELAY.toNanos());
+    request(now + MAX_DELAY.toNanos());
+    if (interrupted || usedAt.containsKey(pod.address())) {
+      targeted.request(pod.pod());
+    } else {
+      departed.computeIfAbsent(pod.address(), unused -> new HashSet<>()).add(pod.pod());
+    }
+  }
+
+  /** Records that connections to a pod have been reset without a sweep. */
+  void recordReset(IpAddress pod, long now) {
+    targeted.recordReset(pod, now);
   }
 
   /**
-   * Requests a sweep, because a client whose entry is deleted can now reach a pod that resets its
-   * connection.
+   * Requests a full sweep, because a client whose entry is deleted can now reach a pod that resets
+   * its connection.
    */
   void recordFirstReadyPod(long now) {
     request(now);
@@ -97,7 +101,7 @@ public final class SweepSchedule {
    * been reloaded, and may have been missing.
    */
   public void repeatDeletions() {
-    repeatsDeletions = true;
+    targeted.repeatDeletions();
   }
 
   private void request(long at) {
@@ -108,50 +112,68 @@ public final class SweepSchedule {
 
   /** Returns the nanoseconds until the next sweep is due, or {@code Long.MAX_VALUE}. */
   public long dueIn(Set<Deletion> deletions, long now) {
-    long pause = Math.max(0, pausedUntil.orElse(now) - now);
-    if (repeatsDeletions || !applied.containsAll(deletions)) {
-      return failing ? pause : 0;
-    }
-    applied = deletions;
-    return dueAt.isEmpty() ? Long.MAX_VALUE : Math.max(pause, dueAt.getAsLong() - now);
+    return Math.min(fullSweepDueIn(now), targeted.dueIn(deletions, now));
   }
 
-  public void recordStart(long now) {
-    startedAt = now;
-    dueAt = OptionalLong.empty();
-    changed.clear();
-    repeatsDeletions = false;
-    // Sweep once more after the last pod has left, because a slow kube-proxy may still choose it.
-    if (lastDepartureAt.isPresent() && now - lastDepartureAt.getAsLong() < MAX_DELAY.toNanos()) {
-      request(lastDepartureAt.getAsLong() + MAX_DELAY.toNanos());
-    }
+  private long fullSweepDueIn(long now) {
+    return running || dueAt.isEmpty()
+        ? Long.MAX_VALUE
+        : Math.max(Math.max(0, pausedUntil.orElse(now) - now), dueAt.getAsLong() - now);
   }
 
-  public void recordFailure(long now) {
-    failing = true;
+  /**
+   * Records the start of the sweeps that are due, and returns the pods of each. An empty set stands
+   * for a full sweep.
+   */
+  public List<Set<IpAddress>> start(Set<Deletion> deletions, long now) {
+    List<Set<IpAddress>> sweeps = new ArrayList<>();
+    if (targeted.dueIn(deletions, now) <= 0) {
+      sweeps.add(targeted.start(deletions, now));
+    }
+    if (fullSweepDueIn(now) <= 0) {
+      sweeps.add(Set.of());
+      running = true;
+      dueAt = OptionalLong.empty();
+      departed.clear();
+      // Sweep once more after the last pod has left, because a slow kube-proxy may still choose it.
+      if (lastDepartureAt.isPresent() && now - lastDepartureAt.getAsLong() < MAX_DELAY.toNanos()) {
+        request(lastDepartureAt.getAsLong() + MAX_DELAY.toNanos());
+      }
+    }
+    return sweeps;
+  }
+
+  public void recordFailure(Sweep sweep, long now) {
+    if (!sweep.isFull()) {
+      targeted.recordFailure(now);
+      return;
+    }
+    running = false;
     pausedUntil = OptionalLong.of(now + MIN_PAUSE.toNanos());
     request(now);
   }
 
   /**
-   * Records that a sweep has finished. The first sweep is repeated once, because kube-proxy may
-   * start later than the speaker. A sweep that has reset connections is repeated several times,
-   * because a slow kube-proxy can send their next packets to the old pod again.
+   * Records that a sweep has finished. The first full sweep is repeated once, because kube-proxy
+   * may start later than the speaker.
    */
   public void recordSuccess(Sweep sweep, long now) {
     if (pausedUntil.isEmpty() || !sweep.collected().isEmpty()) {
       request(now + MAX_DELAY.toNanos());
     }
-    repetitionDelay = sweep.hasResetUnlistedPods() ? MIN_PAUSE.toNanos() : repetitionDelay;
-    if (repetitionDelay < MAX_DELAY.toNanos()) {
-      request(now + repetitionDelay);
-      repetitionDelay *= 2;
+    sweep.abandonedPods().forEach(pod -> targeted.recordReset(pod, now));
+    if (sweep.isFull()) {
+      running = false;
+      pausedUntil = OptionalLong.of(now + longPause(now - sweep.startedAt(), MIN_PAUSE));
+      usedAt.values().removeIf(at -> at - sweep.startedAt() < 0);
+    } else {
+      targeted.recordSuccess(sweep, now);
     }
-    failing = false;
-    applied = sweep.deletions();
-    long pause = Math.min(PAUSE_FACTOR * (now - startedAt), MAX_DELAY.toNanos());
-    pausedUntil = OptionalLong.of(now + Math.max(pause, MIN_PAUSE.toNanos()));
-    usedAt.values().removeIf(at -> at - startedAt < 0);
-    sweep.addressesInUse().forEach(address -> recordClient(address, startedAt));
+    sweep.addressesInUse().forEach(address -> recordClient(address, sweep.startedAt()));
+  }
+
+  /** Returns the nanoseconds to wait after a sweep that took this long, if nothing is urgent. */
+  static long longPause(long duration, Duration shortest) {
+    return Math.max(Math.min(PAUSE_FACTOR * duration, MAX_DELAY.toNanos()), shortest.toNanos());
   }
 }

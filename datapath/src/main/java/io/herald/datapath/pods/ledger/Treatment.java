@@ -30,13 +30,13 @@ enum Treatment {
 
   /** What this node knows about the pod itself. */
   enum PodCondition {
-    /** Nothing shows that the pod has failed. It may be unready, or have left its Service. */
+    /** Nothing proves that the pod has ended. It may be unready, or have left its Service. */
     RUNNING,
     /** The pod is ready, but does not answer the clients that connect through this node. */
     UNRESPONSIVE,
     /** The pod is still in its Service, but has been out of reach since its node fell silent. */
     UNREACHABLE,
-    /** The pod has stopped; see {@link PodRecord#hasEnded}. */
+    /** The pod has stopped; see {@link PodRecord#evidence}. */
     ENDED
   }
 
@@ -47,7 +47,7 @@ enum Treatment {
     SILENT,
     /** A majority of the speakers has declared the node dead. */
     DEAD,
-    /** The node has been dead for at least {@link NodeOutages#MIN_WAIT}. */
+    /** The node has been dead and shown no life for at least {@link NodeOutages#MIN_WAIT}. */
     LONG_DEAD;
 
     boolean isDead() {

@@ -3,7 +3,9 @@ package io.herald.datapath.pods.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.Flow;
+import io.herald.model.net.Flow.TcpState;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.OtherPods;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,27 +34,38 @@ import java.util.stream.Stream;
  *   <li>{@code +N} lets N seconds pass.
  *   <li>{@code ready=}, {@code local=} (ready with policy Local), {@code unready=}, {@code
  *       terminating=} and {@code unresponsive=} take pods.
- *   <li>{@code mute=} takes the pods that miss probes, and {@code stalled=} those whose clients
- *       wait.
- *   <li>{@code dead=}, {@code down=} and {@code awaited=} take nodes.
+ *   <li>{@code mute=} takes the pods that miss probes, and {@code busy=} those that only reset the
+ *       ACK.
+ *   <li>{@code stalled=}, {@code waiting=} and {@code working=} take the pods whose connections are
+ *       in that state. All other connections are idle.
+ *   <li>{@code dead=}, {@code down=} and {@code awaited=} take nodes. So do {@code kernel=} for
+ *       those whose kernel answers, {@code reboot=}, and {@code old=} for those that report no
+ *       boot.
  *   <li>{@code connect=} opens a connection to each pod from outside, and {@code inside=} from the
  *       cluster. {@code stray=} adds an unanswered entry, and {@code udp=} a UDP flow.
+ *   <li>A suffix tells the connections to one pod apart, as in {@code b1.x}. {@code crowd=} opens a
+ *       hundred connections with the suffix {@code crowd}, which {@code ?entries=} lists once.
  *   <li>{@code table=} is {@code whole}, {@code partial}, {@code unprobed} or {@code absent}.
- *   <li>{@code ?entries=}, {@code ?skipped=} and {@code ?held=} are assertions.
+ *   <li>{@code ?entries=}, {@code ?skipped=}, {@code ?held=} and {@code ?hurried=} (the ledger asks
+ *       for two rounds a second) are assertions.
  * </ul>
  */
 final class LedgerScenario {
   static final IpAddress ADDRESS = IpAddress.parse("10.9.0.1");
   private static final long ROUND = PodLedger.CHECK_INTERVAL.toNanos();
 
-  int sweeps;
+  int fullSweeps;
+  int targetedSweeps;
   int probes;
+  final Set<Evidence> logged = new HashSet<>();
 
   private final SweepSchedule schedule = new SweepSchedule();
   private final PodLedger ledger;
   private final Map<String, String> state = new HashMap<>();
   private final Map<String, Long> deadSince = new HashMap<>();
   private final List<Flow> conntrack = new ArrayList<>();
+  private final List<String> clients = new ArrayList<>();
+  private final Map<String, Long> boots = new HashMap<>(Map.of("a", 1L, "b", 1L, "c", 1L));
   private PodDecisions decisions = PodDecisions.empty();
   private long now;
 
@@ -82,21 +96,17 @@ final class LedgerScenario {
 
   private void apply(String key, String value, String played) {
     switch (key) {
-      case "connect", "inside", "stray", "udp" -> {
-        for (IpAddress pod : pods(key)) {
-          boolean udp = key.equals("udp");
-          boolean answered = !key.equals("stray");
-          var tcpState = udp ? Flow.TcpState.OTHER : Flow.TcpState.ESTABLISHED;
-          conntrack.add(flow(udp ? Flow.UDP : Flow.TCP, pod, answered, tcpState));
-        }
-        if (key.equals("connect")) {
-          schedule.recordClient(ADDRESS, now);
+      case "connect", "inside", "stray", "udp" -> names(key).forEach(name -> open(key, name));
+      case "crowd" -> {
+        for (int i = 0; i < 100; i++) {
+          open("connect", value + ".crowd");
         }
       }
+      case "reboot" -> boots.merge(value, 1L, Long::sum);
       case "?entries" ->
-          assertThat(conntrack.stream().map(Flow::pod))
-              .as(played)
-              .containsExactlyElementsOf(pods(key));
+          assertThat(entries()).as(played).containsExactlyElementsOf(names(key).toList());
+      case "?hurried" ->
+          assertThat(ledger.nextUpdateIn(now) <= ROUND).as(played).isEqualTo(value.equals("yes"));
       case "?skipped" ->
           assertThat(
                   decisions.detours().stream()
@@ -111,61 +121,96 @@ final class LedgerScenario {
     }
   }
 
+  private void open(String kind, String name) {
+    boolean udp = kind.equals("udp");
+    TcpState tcpState = udp ? TcpState.OTHER : TcpState.IDLE;
+    conntrack.add(
+        flow(udp ? Flow.UDP : Flow.TCP, clients.size(), ip(name), !kind.equals("stray"), tcpState));
+    clients.add(name);
+    if (kind.equals("connect")) {
+      schedule.recordClient(ADDRESS, now);
+    }
+  }
+
+  private List<String> entries() {
+    List<String> names = new ArrayList<>();
+    conntrack.stream()
+        .map(flow -> clients.get(flow.clientPort()))
+        .filter(name -> !name.endsWith(".crowd") || !names.contains(name))
+        .forEachOrdered(names::add);
+    return names;
+  }
+
+  private NodeView.Entry downEntry(String node) {
+    boolean kernel = nodes("kernel").contains(node);
+    return new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HeartbeatStatus.UNKNOWN, false, kernel, "");
+  }
+
   private void round() {
     deadSince.keySet().retainAll(nodes("dead"));
     nodes("dead").forEach(node -> deadSince.putIfAbsent(node, now));
-    var down =
-        new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HeartbeatStatus.UNKNOWN, false, false, "");
     var view =
         new NodeView(
-            nodes("down").stream().collect(Collectors.toMap(node -> node, node -> down)),
+            nodes("down").stream().collect(Collectors.toMap(node -> node, this::downEntry)),
             Set.of(),
             Map.of(),
             Map.of(),
             nodes("awaited"));
-    ledger.update(table(), Map.copyOf(deadSince), view, now);
+    Map<String, Long> reported = new HashMap<>(boots);
+    nodes("old").forEach(node -> reported.put(node, 0L));
+    ledger.update(table(), Map.copyOf(deadSince), view, reported, now);
     decisions =
         ledger.decide(
             pods("unresponsive").stream()
                 .map(pod -> new Destination(ADDRESS, 80, pod))
                 .collect(Collectors.toSet()),
             now);
-    if (schedule.dueIn(decisions.deletions(), now) <= 0) {
-      sweep();
-    }
+    schedule.start(decisions.deletions(), now).forEach(this::sweep);
     Stream.concat(ledger.startChecks(now).stream(), decisions.probes().values().stream())
         .forEach(this::check);
     now += ROUND;
   }
 
-  private void sweep() {
-    sweeps++;
-    Sweep sweep = ledger.newSweep(decisions);
-    schedule.recordStart(now);
+  private void sweep(Set<IpAddress> targets) {
+    fullSweeps += targets.isEmpty() ? 1 : 0;
+    targetedSweeps += targets.isEmpty() ? 0 : 1;
+    Sweep sweep = ledger.newSweep(targets, decisions, now);
     conntrack.removeIf(flow -> sweep.visit(current(flow)));
-    ledger.recordSweep(sweep, now);
+    sweep.resets().keySet().forEach(reset -> logged.add(reset.evidence()));
     schedule.recordSuccess(sweep, now);
+    ledger.recordSweep(sweep, now);
   }
 
   private void check(PodDecisions.Check check) {
     if (check.probePort().isPresent()) {
       probes++;
-      boolean mute = pods("mute").contains(check.pod().pod());
-      ledger.recordProbe(check.pod(), mute ? ProbeReply.NONE : ProbeReply.ACCEPTED, now);
+      IpAddress pod = check.pod().pod();
+      ProbeReply reply = pods("busy").contains(pod) ? ProbeReply.REFUSED : ProbeReply.ACCEPTED;
+      ledger.recordProbe(check.pod(), pods("mute").contains(pod) ? ProbeReply.NONE : reply, now);
     }
-    conntrack.stream()
-        .filter(flow -> check.connections().contains(flow.connection()))
-        .forEach(flow -> ledger.recordConnection(current(flow)));
+    Map<TcpConnection, Flow> flows =
+        conntrack.stream().collect(Collectors.toMap(Flow::connection, this::current));
+    ledger
+        .recordLookup(check, flows, now)
+        .forEach(
+            (reset, stalled) -> {
+              logged.add(reset.evidence());
+              conntrack.removeIf(flow -> stalled.contains(current(flow)));
+            });
   }
 
   private Flow current(Flow flow) {
-    return flow.isTcp() && pods("stalled").contains(flow.pod())
-        ? flow(Flow.TCP, flow.pod(), flow.answered(), Flow.TcpState.STALLED)
-        : flow;
+    String name = clients.get(flow.clientPort());
+    return Stream.of(TcpState.STALLED, TcpState.WAITING, TcpState.WORKING)
+        .filter(each -> flow.isTcp())
+        .filter(each -> names(each.name().toLowerCase(Locale.ROOT)).anyMatch(name::equals))
+        .findFirst()
+        .map(each -> flow(Flow.TCP, flow.clientPort(), flow.pod(), flow.answered(), each))
+        .orElse(flow);
   }
 
-  static Flow flow(int protocol, IpAddress pod, boolean answered, Flow.TcpState tcpState) {
-    return new Flow(protocol, pod, 1000, ADDRESS, 80, pod, 8080, answered, answered, tcpState);
+  static Flow flow(int protocol, int clientPort, IpAddress pod, boolean answered, TcpState state) {
+    return new Flow(protocol, pod, clientPort, ADDRESS, 80, pod, 8080, answered, answered, state);
   }
 
   private List<NodeRulesAddress> table() {
@@ -213,6 +258,6 @@ final class LedgerScenario {
    * The pod x0 stands for the Service's address, to which an untranslated entry leads.
    */
   private static IpAddress ip(String pod) {
-    return pod.equals("x0") ? ADDRESS : IpAddress.parse("10.244.0." + pod.substring(1));
+    return pod.equals("x0") ? ADDRESS : IpAddress.parse("10.244.0." + pod.replaceAll("[^0-9]", ""));
   }
 }

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.NodeRulesAddress.OtherPods;
+import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +29,10 @@ class PodLedgerTest {
       delimiter = '|',
       textBlock =
           """
-          a terminating pod vanishes   | ready=c2 terminating=b1 +5 terminating= mute=b1 +1 ?entries=b1 +1 ?entries=
-          it has no successor          | ready= terminating=b1 +5 terminating= mute=b1 +2 ?entries=
-          the table drops its address  | ready= terminating=b1 +5 table=absent mute=b1 +2 ?entries=
-          it runs on for a while       | ready=c2 terminating=b1 +5 terminating= +600 ?entries=b1 mute=b1 +2 ?entries=
+          a terminating pod vanishes   | ready=c2 terminating=b1 +5 terminating= mute=b1 +1 ?entries=b1 +2 ?entries=
+          it has no successor          | ready= terminating=b1 +5 terminating= mute=b1 +3 ?entries=
+          the table drops its address  | ready= terminating=b1 +5 table=absent mute=b1 +3 ?entries=
+          it runs on for a while       | ready=c2 terminating=b1 +5 terminating= +600 ?entries=b1 mute=b1 +3 ?entries=
           it is still listed           | ready=c2 terminating=b1 mute=b1 stalled=b1 +600 ?entries=b1
           a completed pod stays listed | ready=c2 unready=b1 mute=b1 +600 ?entries=b1 stalled=b1 +1 ?entries=
           an unready pod answers       | ready=c2 unready=b1 stalled=b1 +600 ?entries=b1
@@ -38,24 +42,57 @@ class PodLedgerTest {
           a pod is relabelled          | ready=c2 +3600 stalled=b1 +10 ?entries=b1
           then its node is silent      | ready=c2 +5 dead=b mute=b1 stalled=b1 +19 dead= mute= +600 ?entries=b1
           its node was silent before   | dead=b mute=b1 +2 dead= mute= +1 ready=c2 +600 ?entries=b1
-          its node reboots a day later | ready=c2 +86400 dead=b mute=b1 +8 dead= +2 ?entries=
+          its node reboots a day later | ready=c2 +86400 dead=b mute=b1 +8 reboot=b dead= +3 ?entries=
           its node stays dead          | ready=c2 +900 dead=b mute=b1 +20 ?entries=b1 +1 ?entries=
-          its node is down, no vote    | ready=c2 +5 down=b mute=b1 +20 ?entries=b1 +2 ?entries=
+          its node is down, no vote    | ready=c2 +5 down=b mute=b1 stalled=b1 +20 ?entries=b1 +3 ?entries=
           a policy drops the probes    | ready=c2 mute=b1 +3600 ?entries=b1
           ... and its node is silent   | ready=c2 mute=b1 +9 dead=b +3 dead= +1 dead=b +3 dead= +600 ?entries=b1
           ... long after a pause       | dead=b mute=b1 +2 dead= +121 ready=c2 +600 ?entries=b1
-          a short reboot               | dead=b mute=b1 +8 dead= +3 ready= +5 ?entries=
-          a long reboot                | dead=b mute=b1 +50 ready= unready=b1 +900 dead= +900 ?entries=b1 unready= +2 ?entries=
-          a reboot without a vote      | down=b mute=b1 +8 down= ready=b3 +2 ?entries=
+          ... right after a pause      | dead=b mute=b1 +2 dead= +1 ready=c2 +600 ?entries=b1
+          ... after it has restarted   | dead=b +8 ready= unready=b1 reboot=b dead= mute=b1 +9 ready=b1 unready= +1 ready=c2 +600 ?entries=b1
+          a reboot is not reported     | old=b dead=b mute=b1 +8 reboot=b dead= +3 ready=c2 +600 ?entries=b1 stalled=b1 +1 ?entries=
+          its speaker is updated       | old=b +1 dead=b mute=b1 +8 old= dead= +3 ready=c2 +600 ?entries=b1
+          a short reboot               | dead=b mute=b1 +8 reboot=b dead= +3 ready= +5 ?entries=
+          a long reboot                | dead=b mute=b1 +50 ready= unready=b1 +900 reboot=b dead= +900 ?entries=b1 unready= +2 ?entries=
+          a reboot without a vote      | down=b mute=b1 +8 reboot=b down= ready=b3 +3 ?entries=
           a long pause                 | dead=b mute=b1 +50 ready= unready=b1 +300 table=absent +900 dead= mute= +60 ?entries=b1
           the last pod is replaced     | dead=b mute=b1 +50 ready= unready=b1 +3600 ?entries=b1 ready=c2 +1 ?entries=
           a new pod gets the address   | ready= terminating=b1 +5 terminating= mute=b1 +1 ready=c1 +60 ?entries=b1
           an unlisted pod gets it      | ready=c2 terminating=b1 +5 terminating= mute=b1 +9 connect=c1 mute= +600 ?entries=c1
           the table may lack pods      | table=partial ready=c2 mute=b1 stalled=b1 stray=b1 +600 ?entries=b1,b1
-          kube-proxy is slow           | ready=c2 mute=b1 stalled=b1 +3 ?entries= stray=b1 +3 ?entries= stray=b1 +3 ?entries=
+          kube-proxy is slow           | ready=c2 mute=b1 stalled=b1 +3 ?entries= stray=b1 +3 ?entries= stray=b1 +4 ?entries=
           """)
   void connection_isReset_onlyIfItsPodHasEnded(String what, String script) {
     new LedgerScenario().play(ONE_POD + script);
+  }
+
+  /** The pod has two connections, b1 and b1.x. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a busy pod resets the ACK     | ready= unready=b1 busy=b1 stalled=b1.x +600 ?entries=b1,b1.x
+          ... or one connection works   | ready= unready=b1 mute=b1 stalled=b1.x working=b1 +600 ?entries=b1,b1.x
+          ... among many stalled ones   | crowd=b1 connect=b1.y ready= unready=b1 mute=b1 stalled=b1.crowd working=b1.y +60 ?entries=b1,b1.x,b1.crowd,b1.y
+          ... with pauses               | ready=c2 mute=b1 stalled=b1.x working=b1 +9 working= +1 working=b1 +1 working= +1 ?entries=b1,b1.x
+          ... until it stops            | ready=c2 mute=b1 stalled=b1.x working=b1 +9 working= +2 ?entries=b1
+          a lossy client                | ready=c2 mute=b1 stalled=b1.x +600 ?entries=b1
+          ... of an unready pod         | ready=c2 unready=b1 mute=b1 stalled=b1.x +600 ?entries=b1
+          ... of an exempt Service      | table=unprobed ready=c2 stalled=b1.x +600 ?entries=b1
+          ... beside one that works     | table=unprobed ready=c2 stalled=b1.x working=b1 +600 ?entries=b1,b1.x
+          ... beside an upload          | ready=c2 mute=b1 stalled=b1.x waiting=b1 +600 ?entries=b1
+          clients stall one by one      | ready=c2 mute=b1 +99 stalled=b1 +1 ?entries=b1.x +99 stalled=b1.x +1 ?entries=
+          a stall outside the sample    | crowd=b1 connect=b1.y ready=c2 mute=b1 +99 stalled=b1.y +2 ?entries=b1,b1.x,b1.crowd
+          more stalls than the sample   | crowd=b1 ready=c2 mute=b1 stalled=b1.crowd +3 ?entries=b1,b1.x
+          a terminating pod still sends | ready=c2 terminating=b1 +1 terminating= mute=b1 working=b1 +600 ?entries=b1,b1.x working= +3 ?entries=
+          a waiting client is watched   | ready=c2 mute=b1 +99 ?hurried=no waiting=b1 +1 ?hurried=yes waiting= +1 ?hurried=no
+          ... unless its pod answers    | ready=c2 waiting=b1 +99 ?hurried=no
+          ... or a connection works     | ready=c2 mute=b1 waiting=b1 working=b1.x +99 ?hurried=no
+          """)
+  void stall_countsOnlyAgainstItsConnection_andAnySignOfLifeOutweighsIt(
+      String what, String script) {
+    new LedgerScenario().play(ONE_POD + "connect=b1.x " + script);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -63,7 +100,41 @@ class PodLedgerTest {
       delimiter = '|',
       textBlock =
           """
-          policy Local                | local=a1 +70 connect=a1 local=b2 terminating=a1 +3 terminating= mute=a1 +2 ?entries=
+          nothing answers            | mute=b1 +20 ?entries=b1,b1.x +1 ?entries=
+          its kernel answers         | kernel=b mute=b1 +600 ?skipped=b1 ?entries=b1,b1.x
+          ... and a client stalls    | kernel=b mute=b1 stalled=b1.x ready=c2 unready=b1 +20 ?entries=b1,b1.x +3 ?entries=b1
+          ... and no pod is ready    | kernel=b mute=b1 stalled=b1.x ready= unready=b1 +600 ?entries=b1,b1.x
+          its pod answers            | +600 ?skipped=b1 ?entries=b1,b1.x
+          ... although it is unready | +1 ready=c2 unready=b1 stalled=b1.x +600 ?entries=b1,b1.x
+          ... and then stops         | +600 mute=b1 +19 ?entries=b1,b1.x +2 ?entries=
+          only a connection works    | mute=b1 working=b1 +600 ?entries=b1 working= +21 ?entries=
+          """)
+  void deadNode_losesItsConnections_onlyIfNothingShowsLife(String what, String script) {
+    new LedgerScenario().play(TWO_PODS + "connect=b1.x dead=b down=b " + script);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ready=c2 mute=b1 stalled=b1 +3                         | [STALLED]
+          table=unprobed ready=c2 stalled=b1 +3                  | [STALLED_WITHOUT_PROBES]
+          ready=c2 terminating=b1 +1 terminating= mute=b1 +3     | [TERMINATED]
+          down=b mute=b1 +5 reboot=b down= ready=c2 +3           | [REBOOTED]
+          dead=b mute=b1 +21                                     | [DEAD_NODE]
+          udp=b1 stray=b1,b3 dead=b mute=b1 +5 ready=c2 +5       | []
+          """)
+  void reset_namesItsEvidence(String script, String evidence) {
+    assertThat(new LedgerScenario().play(TWO_PODS + script).logged).hasToString(evidence);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          policy Local                | local=a1 +70 connect=a1 local=b2 terminating=a1 +3 terminating= mute=a1 +3 ?entries=
           ... and the pod completes   | local=a1 +70 connect=a1 local=b2 unready=a1 mute=a1 stalled=a1 +2 ?entries=
           another node is off for long | dead=c local=a1 +70 connect=a1 local=b2 mute=a1 stalled=a1 +2 ?entries=
           the pod left before the start | inside=b1 ready=c2 mute=b1 +30 ?entries=b1 stalled=b1 +1 ?entries=
@@ -91,9 +162,9 @@ class PodLedgerTest {
           the last pods              | dead=b,c +60 ?skipped= ?entries=b1
           a reused IP address        | dead=b +1 ready=b1,c1,c2 +30 ?skipped= ready=c1,c2 +9 ready=c2 unready=c1 +9 ?skipped= ?entries=b1
           flows move at once         | udp=b1,c2 stray=b1 dead=b +1 ?entries=b1,c2
-          connections wait for 20 s  | dead=b +20 ?entries=b1 +1 ?entries=
-          the node returns briefly   | dead=b +15 dead= +1 dead=b +20 ?entries=b1 +1 ?entries=
-          this node is cut off       | dead=b awaited=b +40 awaited= +19 ?entries=b1 +1 ?entries=
+          connections wait for 20 s  | dead=b mute=b1 +20 ?entries=b1 +1 ?entries=
+          the node returns briefly   | dead=b mute=b1 +15 dead= +1 dead=b +20 ?entries=b1 +1 ?entries=
+          this node is cut off       | dead=b mute=b1 awaited=b +40 awaited= +19 ?entries=b1 +1 ?entries=
           an unresponsive pod        | udp=b1 stray=b1 unresponsive=b1 +60 ?skipped=b1 ?entries=b1,b1
           ... on a node without a vote | down=b mute=b1 unresponsive=b1 +1 ?skipped=b1 ?held=no
           ... is the last one alive  | unresponsive=b1 dead=c +1 ?skipped=c2
@@ -138,65 +209,83 @@ class PodLedgerTest {
   @Test
   void longerSilentNodeTimeout_delaysTheReset() {
     new LedgerScenario(true, Duration.ofSeconds(60))
-        .play(TWO_PODS + "dead=b +60 ?entries=b1 +1 ?entries=");
+        .play(TWO_PODS + "dead=b mute=b1 +60 ?entries=b1 +1 ?entries=");
   }
 
   @Test
   void withoutSkipping_onlyPodsThatHaveEndedAreReset() {
     new LedgerScenario(false, Duration.ofSeconds(5))
-        .play(TWO_PODS + "dead=b mute=b1 +60 ?skipped= ?entries=b1 ready=c2 +3 ?entries=");
+        .play(
+            TWO_PODS
+                + "dead=b mute=b1 +60 ?skipped= ready=c2 +9 ?entries=b1 stalled=b1 +1 ?entries=");
   }
 
   @Test
   void idleLedger_stopsSweeping() {
     var scenario = new LedgerScenario().play(ONE_POD + "ready=c2 mute=b1 stalled=b1 +200");
-    int sweeps = scenario.sweeps;
-    int probes = scenario.probes;
+    var before = List.of(scenario.fullSweeps, scenario.targetedSweeps, scenario.probes);
 
     scenario.play("+3600");
 
-    assertThat(List.of(scenario.sweeps, scenario.probes)).containsExactly(sweeps, probes);
+    assertThat(List.of(scenario.fullSweeps, scenario.targetedSweeps, scenario.probes))
+        .isEqualTo(before);
   }
 
   /** The speaker starts, and then one pod is replaced every 2 s for two minutes. */
   @ParameterizedTest
-  @CsvSource({"'', 5", "connect=c200, 41"})
-  void changingPods_causeFewSweeps_unlessThisNodeHasClients(String client, int limit) {
+  @CsvSource({"'', 30", "connect=c200, 60"})
+  void changingPods_causeFewFullSweeps(String client, int targeted) {
     var scenario = new LedgerScenario();
 
     for (int pod = 1; pod <= 60; pod++) {
       scenario.play("ready=c200,b%d %s +2".formatted(pod, client));
     }
 
-    assertThat(scenario.sweeps).isBetween(2, limit);
+    assertThat(scenario.fullSweeps).isBetween(2, 5);
+    assertThat(scenario.targetedSweeps).isLessThanOrEqualTo(targeted);
   }
 
   @Test
-  void detoursThatAreReloadedDuringASweep_needAnotherSweep() {
-    var schedule = new SweepSchedule();
-    schedule.recordStart(0);
+  void fullSweepThatBeganBeforeAPodLeft_doesNotHideItsConnections() {
+    var ledger = new PodLedger("a", true, Duration.ZERO, new SweepSchedule());
+    var pod = LedgerScenario.ADDRESS.next();
+    var entry =
+        new NodeRulesAddress(
+            LedgerScenario.ADDRESS,
+            false,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.of(OtherPods.NONE),
+            true);
+    Sweep full = ledger.newSweep(Set.of(), PodDecisions.empty(), 0);
+    ledger.update(List.of(entry), Map.of(), NodeView.EMPTY, Map.of(), 1);
+    Sweep targeted = ledger.newSweep(Set.of(pod), PodDecisions.empty(), 2);
+    targeted.visit(LedgerScenario.flow(Flow.TCP, 1, pod, true, Flow.TcpState.IDLE));
 
-    schedule.repeatDeletions();
-    schedule.recordSuccess(new Sweep(Set.of(), Map.of(), (address, pod) -> false), 1);
+    ledger.recordSweep(targeted, 3);
+    ledger.recordSweep(full, 4);
 
-    assertThat(schedule.dueIn(Set.of(), 1)).isZero();
+    assertThat(ledger.startChecks(5)).hasSize(1);
   }
 
   @Test
-  void sweep_keepsABoundedSample_thatIncludesAStalledConnection() {
-    var sweep =
-        new Sweep(Set.of(), Map.of(LedgerScenario.ADDRESS, Set.of()), (address, pod) -> false);
+  void sweep_keepsABoundedSample_thatHasConnectionsInEveryState() {
+    var listed = Map.of(LedgerScenario.ADDRESS, Set.<IpAddress>of());
+    var sweep = new Sweep(Set.of(), Set.of(), listed, (address, pod) -> false, 0);
     var first = new IpAddress(IpFamily.IPV4, 0, 0);
 
     for (int i = 0; i < 200_000; i++) {
       var pod = new IpAddress(IpFamily.IPV4, 0, i % 2000);
-      sweep.visit(LedgerScenario.flow(Flow.TCP, pod, true, Flow.TcpState.ESTABLISHED));
+      sweep.visit(LedgerScenario.flow(Flow.TCP, 1, pod, true, Flow.TcpState.IDLE));
     }
-    sweep.visit(LedgerScenario.flow(Flow.TCP, first, true, Flow.TcpState.STALLED));
+    sweep.visit(LedgerScenario.flow(Flow.TCP, 2, first, true, Flow.TcpState.STALLED));
+    sweep.visit(LedgerScenario.flow(Flow.TCP, 3, first, true, Flow.TcpState.WORKING));
 
     assertThat(sweep.collected()).hasSize(Sweep.MAX_PODS);
-    assertThat(sweep.collected().get(new ServicePod(LedgerScenario.ADDRESS, first)))
-        .hasSize(Sweep.MAX_CONNECTIONS_PER_POD)
-        .anyMatch(Flow::isStalled);
+    assertThat(sweep.collected().get(new ServicePod(LedgerScenario.ADDRESS, first)).flows())
+        .hasSize(Sample.SIZE + 2)
+        .anyMatch(Flow::isStalled)
+        .anyMatch(Flow::isWorking);
   }
 }
