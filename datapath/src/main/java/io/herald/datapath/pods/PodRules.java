@@ -213,7 +213,7 @@ public final class PodRules {
     }
     lookUpConnections(checks, now);
     // Start the next round at once if the results call for a sweep.
-    if (!checks.isEmpty()
+    if (checks.stream().anyMatch(check -> !check.connections().isEmpty())
         && !decisions
             .deletions()
             .containsAll(ledger.decide(silentPods.skipped(), now).deletions())) {

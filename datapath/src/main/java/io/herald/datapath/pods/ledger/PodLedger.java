@@ -358,10 +358,10 @@ public final class PodLedger {
       if (held) {
         result.held().add(new HeldPort(address, port.port().port()));
       }
-      boolean listed = history == null || history.listing != Listing.LEFT;
-      if (((held && isReady && outages.needsProbe(pod.node()))
-              || (tcp && listed && avoided && node.isDead()))
-          && entries.get(address).probed()) {
+      boolean awaited = held && isReady && outages.needsProbe(pod.node());
+      boolean onDeadNode =
+          tcp && avoided && node.isDead() && (history == null || history.listing != Listing.LEFT);
+      if ((awaited || onDeadNode) && entries.get(address).probed()) {
         result
             .probes()
             .putIfAbsent(pod.node(), new Check(key, OptionalInt.of(pod.port()), List.of()));

@@ -36,7 +36,7 @@ public final class Sweep {
   /**
    * With more pods than this, reading the whole table once is faster than filtering it for each.
    */
-  static final int MAX_FILTERED_PODS = 16;
+  static final int MAX_FILTERED_PODS = 8;
 
   private record PodPort(ServicePod pod, ServicePort port) {}
 
