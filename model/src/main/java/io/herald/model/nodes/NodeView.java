@@ -26,13 +26,16 @@ import java.util.stream.Collectors;
  * @param awaited the nodes that seem to be down but keep their addresses and pods for the time
  *     being, because this node may be the one that is cut off, or because the operator has
  *     configured a takeover delay
+ * @param unproven the nodes that are down, but not yet for long enough to prove that they have
+ *     failed. They keep each address whose takeover would cut connections
  */
 public record NodeView(
     Map<String, Entry> nodes,
     Set<String> watched,
     Map<String, NodeFailure> failures,
     Map<String, SpeakerlessNode> speakerless,
-    Set<String> awaited) {
+    Set<String> awaited,
+    Set<String> unproven) {
 
   public static final NodeView EMPTY = new NodeView(Map.of(), Set.of(), Map.of());
 
@@ -70,6 +73,17 @@ public record NodeView(
     failures = Map.copyOf(failures);
     speakerless = Map.copyOf(speakerless);
     awaited = Set.copyOf(awaited);
+    unproven = Set.copyOf(unproven);
+  }
+
+  /** Creates a view in which every node that is down has certainly failed. */
+  public NodeView(
+      Map<String, Entry> nodes,
+      Set<String> watched,
+      Map<String, NodeFailure> failures,
+      Map<String, SpeakerlessNode> speakerless,
+      Set<String> awaited) {
+    this(nodes, watched, failures, speakerless, awaited, Set.of());
   }
 
   /** Creates a view in which every node runs a speaker, and no takeover is being delayed. */
@@ -79,7 +93,7 @@ public record NodeView(
   }
 
   public NodeView withSpeakerless(Map<String, SpeakerlessNode> next) {
-    return new NodeView(nodes, watched, failures, next, awaited);
+    return new NodeView(nodes, watched, failures, next, awaited, unproven);
   }
 
   /** Returns the sorted names of the nodes that run no speaker and match the predicate. */
@@ -97,10 +111,20 @@ public record NodeView(
     return entry(node).status();
   }
 
+  /** Returns whether a node is not known to be down, so that it may have open connections. */
+  public boolean mayRun(String node) {
+    return status(node) != NodeStatus.NODE_DOWN;
+  }
+
   /** Returns whether a node fails a health check for the IP family of this address. */
   public boolean fails(String node, IpAddress address) {
     NodeFailure failure = failures.get(node);
     return failure != null && failure.affects(address);
+  }
+
+  public boolean failsKubeletCheck(String node) {
+    NodeFailure failure = failures.get(node);
+    return failure != null && failure.check() == NodeFailure.Check.KUBELET;
   }
 
   /** Returns the names of the nodes whose status is {@link NodeStatus#NODE_DOWN}. */

@@ -5,7 +5,6 @@ import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.snapshot.NodeFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,12 +78,7 @@ public record Facts(String self, Map<String, SpeakerReport> reports, NodeList li
   }
 
   boolean failsKubeletCheck(String node) {
-    return failsKubeletCheck(view, node);
-  }
-
-  static boolean failsKubeletCheck(NodeView view, String node) {
-    NodeFailure failure = view.failures().get(node);
-    return failure != null && failure.check() == NodeFailure.Check.KUBELET;
+    return view.failsKubeletCheck(node);
   }
 
   Voters voters(Set<String> missed) {

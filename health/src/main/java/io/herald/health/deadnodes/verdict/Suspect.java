@@ -117,6 +117,9 @@ final class Suspect {
   private final String node;
   private final long missedAt;
 
+  /** The earliest time for a vote, which is later than {@link #missedAt} for a node that flaps. */
+  private final long notBefore;
+
   /**
    * The random ID of the node's speaker process at the time when its heartbeats stopped. If the
    * same process returns, the node has not rebooted.
@@ -139,9 +142,10 @@ final class Suspect {
    */
   private OptionalLong silentSince = OptionalLong.empty();
 
-  Suspect(String node, Facts facts, long now) {
+  Suspect(String node, Facts facts, Duration delay, long now) {
     this.node = node;
     missedAt = now;
+    notBefore = now + delay.toNanos();
     process = facts.isSpeakerless(node) ? Optional.empty() : facts.process(node);
   }
 
@@ -171,7 +175,7 @@ final class Suspect {
    */
   void awaitTurn(Transition step) {
     if (state instanceof Waiting || state instanceof Probing) {
-      step.emit(new StartTimer(node, TURN.multipliedBy(turn(step))));
+      step.emit(new StartTimer(node, remainingDelay(step).plus(TURN.multipliedBy(turn(step)))));
     }
   }
 
@@ -181,8 +185,12 @@ final class Suspect {
    */
   void advanceIfFirst(Transition step) {
     if (state instanceof Waiting && turn(step) == 0) {
-      step.emit(new StartTimer(node, Duration.ZERO));
+      step.emit(new StartTimer(node, remainingDelay(step)));
     }
+  }
+
+  private Duration remainingDelay(Transition step) {
+    return Duration.ofNanos(Math.max(0, notBefore - step.now()));
   }
 
   void endSuspicion(Reboot reboot, Transition step) {

@@ -33,6 +33,7 @@ public final class Verdicts {
   }
 
   private final Role role;
+  private final Flapping flapping = new Flapping();
   private final Map<String, Suspect> suspects = new TreeMap<>();
 
   public Verdicts(Role role) {
@@ -123,7 +124,7 @@ public final class Verdicts {
   private void followKubelets(NodeView before, Transition step) {
     suspects.forEach(
         (node, suspect) -> {
-          if (step.facts().failsKubeletCheck(node) && !Facts.failsKubeletCheck(before, node)) {
+          if (step.facts().failsKubeletCheck(node) && !before.failsKubeletCheck(node)) {
             suspect.awaitTurn(step);
           }
         });
@@ -133,7 +134,8 @@ public final class Verdicts {
     if (role == Role.INITIATOR
         && !isSuspected(node)
         && !step.facts().view().awaited().contains(node)) {
-      Suspect suspect = new Suspect(node, step.facts(), step.now());
+      Suspect suspect =
+          new Suspect(node, step.facts(), flapping.delay(node, step.now()), step.now());
       suspects.put(node, suspect);
       suspect.awaitTurn(step);
       suspects.values().stream()
@@ -146,7 +148,9 @@ public final class Verdicts {
     step.emit(new RecordAlive(node));
     Suspect suspect = suspects.remove(node);
     if (suspect != null) {
-      suspect.endSuspicion(reboot.apply(suspect), step);
+      Reboot found = reboot.apply(suspect);
+      flapping.recordReturn(node, suspect.isDeclaredDead() && found != Reboot.POSSIBLE, step.now());
+      suspect.endSuspicion(found, step);
     }
   }
 }

@@ -107,6 +107,29 @@ class VerdictActionsTest {
     return publishView();
   }
 
+  /**
+   * Returns the seconds for which the vote on "b" is delayed, and lets "b" return after a verdict.
+   */
+  private long flap() {
+    long delay =
+        heartbeat("b", HeartbeatStatus.SILENT).stream()
+            .filter(StartTimer.class::isInstance)
+            .mapToLong(timer -> ((StartTimer) timer).delay().toSeconds())
+            .sum();
+    handle(new VerdictEvent.HandledElsewhere("b"));
+    heartbeat("b", HeartbeatStatus.HEARD);
+    now += Duration.ofSeconds(5).toNanos();
+    return delay;
+  }
+
+  @Test
+  void flappingNode_isVotedOnLaterAndLater_untilItHasBeenQuiet() {
+    assertThat(Stream.generate(this::flap).limit(7)).containsExactly(0L, 0L, 2L, 4L, 8L, 16L, 16L);
+
+    now += Duration.ofMinutes(1).toNanos();
+    assertThat(flap()).isZero();
+  }
+
   private List<VerdictAction> openVote() {
     heartbeat("b", HeartbeatStatus.SILENT);
     handle(new TimerFired("b"));
