@@ -6,7 +6,7 @@ file, so they also appear as comments above the DaemonSet.
 {{- $speaker := .Values.speaker }}
 {{- $container := include "herald.defaults" . | fromYaml }}
 {{- if not (or ($speaker.nodeRules).enabled ($speaker.spread).enabled) }}
-NOTE: The node rules are off, so every move of an address cuts its connections, even if its node was only briefly unreachable. Set speaker.nodeRules.enabled=true to turn them on, which gives the speakers the capability NET_ADMIN.
+NOTE: The node rules are off, so every move of an address cuts its connections, and a takeover waits until its node has certainly failed. Set speaker.nodeRules.enabled=true to turn them on, which gives the speakers the capability NET_ADMIN.
 {{- end }}
 {{- with ($speaker.resources).limits }}
 {{- if and .memory (include "herald.less" (list .memory "200Mi")) }}

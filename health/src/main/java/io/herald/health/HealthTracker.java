@@ -16,6 +16,9 @@ public final class HealthTracker {
   /** The interval at which the caller must call {@link #tick}. */
   public static final Duration TICK = Duration.ofMillis(500);
 
+  /** The interval at which the caller should call {@link #tick} while {@link #isUrgent} holds. */
+  static final Duration SHORT_TICK = Duration.ofMillis(100);
+
   private final NodeStates nodes;
   private final KubeletProbes probes;
   private final Consumer<NodeEvidence> results;
@@ -42,6 +45,10 @@ public final class HealthTracker {
 
   NodeHealthView current() {
     return published;
+  }
+
+  boolean isUrgent() {
+    return nodes.isUrgent();
   }
 
   boolean needsLanCheck() {

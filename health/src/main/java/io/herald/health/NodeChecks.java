@@ -10,14 +10,17 @@ import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.forwarding.Topology;
 import io.herald.health.liveness.ForwardingResult;
 import io.herald.health.probe.KubeProxyHealth.Answers;
+import io.herald.health.probe.ServiceClient;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
+import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.Problem;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.state.StateDocument.PodProbe;
+import io.herald.runtime.Boot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,8 @@ public final class NodeChecks {
   private record NodesChanged(NodeView nodes) implements Command {}
 
   private record KubeProxyChecked(Answers answers) implements Command {}
+
+  private record Connected(boolean accepted) implements Command {}
 
   private enum Timer implements Command {
     TICK,
@@ -110,6 +115,7 @@ public final class NodeChecks {
       ProbeWire wire,
       Supplier<CompletionStage<Answers>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
+      Duration proofTime,
       NodeEvidence.Receiver health,
       Listener listener) {
     this.context = context;
@@ -124,6 +130,7 @@ public final class NodeChecks {
             wire::send,
             wire::cancel,
             clientAnswers,
+            proofTime,
             ThreadLocalRandom.current().nextInt(),
             System.nanoTime());
     wire.onReply(replies::add);
@@ -140,6 +147,7 @@ public final class NodeChecks {
    *     blocking
    * @param clientAnswers supplies the handshakes that clients have recently completed through this
    *     node
+   * @param proofTime how long a failure must last before a move may cut connections
    * @param health receives the results for the probed nodes whose speakers are down
    */
   public static Behavior<Command> create(
@@ -147,6 +155,7 @@ public final class NodeChecks {
       ProbeWire wire,
       Supplier<CompletionStage<Answers>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
+      Duration proofTime,
       NodeEvidence.Receiver health,
       Listener listener) {
     return Behaviors.setup(
@@ -160,6 +169,7 @@ public final class NodeChecks {
                             wire,
                             kubeProxyHealth,
                             clientAnswers,
+                            proofTime,
                             health,
                             listener)
                         .receive()));
@@ -172,12 +182,26 @@ public final class NodeChecks {
         .onMessage(
             ReportsChanged.class,
             event -> update(new TreeMap<>(event.reports()), topology.nodes(), topology.plan()))
-        .onMessage(
-            NodesChanged.class, event -> update(topology.reports(), event.nodes(), topology.plan()))
+        .onMessage(NodesChanged.class, this::onNodes)
+        .onMessage(Connected.class, this::onConnected)
         .onMessage(KubeProxyChecked.class, this::onKubeProxyChecked)
         .onMessageEquals(Timer.CHECK_KUBE_PROXY, this::checkKubeProxy)
         .onMessageEquals(Timer.TICK, this::onTick)
         .build();
+  }
+
+  /**
+   * Ticks at once after a change of the nodes, because a node without a speaker needs faster
+   * probes.
+   */
+  private Behavior<Command> onNodes(NodesChanged changed) {
+    update(topology.reports(), changed.nodes(), topology.plan());
+    return onTick();
+  }
+
+  private Behavior<Command> onConnected(Connected connected) {
+    check.connected(connected.accepted(), System.nanoTime());
+    return publish();
   }
 
   private Behavior<Command> update(
@@ -223,11 +247,18 @@ public final class NodeChecks {
 
   private Behavior<Command> onKubeProxyChecked(KubeProxyChecked checked) {
     check.kubeProxyChecked(checked.answers().kubeProxy(), System.nanoTime());
-    check.ciliumChecked(checked.answers().cilium());
+    check.ciliumChecked(checked.answers().cilium(), Boot::uptime, System.nanoTime());
     return publish();
   }
 
   private Behavior<Command> publish() {
+    List<ProbeTarget> services = check.startConnection(System.nanoTime());
+    if (!services.isEmpty()) {
+      // Treat a local error, such as a lack of sockets, as a success. It confirms no suspicion.
+      context.pipeToSelf(
+          ServiceClient.anyAccepts(services),
+          (accepted, failure) -> new Connected(failure != null || accepted));
+    }
     Outcome next = new Outcome(check.failure(), check.report(System.nanoTime()));
     if (!next.equals(outcome)) {
       outcome = next;

@@ -7,6 +7,7 @@ import io.herald.health.liveness.OwnConnectivity;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import java.util.Map;
 import java.util.Set;
@@ -141,6 +142,22 @@ public sealed interface NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
       nodes.kubelet(node, result);
+    }
+  }
+
+  /** The allocator's new plan. */
+  record Planned(Plan plan) implements NodeEvidence {
+    @Override
+    public void addTo(NodeStates nodes) {
+      nodes.planned(plan);
+    }
+  }
+
+  /** The finding that a node's heartbeats are missing because its speaker hangs. */
+  record Stalled(String node) implements NodeEvidence {
+    @Override
+    public void addTo(NodeStates nodes) {
+      nodes.stalled(node);
     }
   }
 }

@@ -16,6 +16,7 @@ import io.herald.health.heartbeat.PeerSet;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.health.heartbeat.Suspicion;
 import io.herald.health.liveness.NodeStates;
+import io.herald.health.liveness.TakeoverTiming;
 import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.peers.ClaimSender;
@@ -30,7 +31,6 @@ import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +143,8 @@ public final class NodeFailureDetector {
   private enum Event implements Command {
     MEMBERS,
     TICK,
+    /** An additional tick, while a decision about a node is imminent. */
+    SHORT_TICK,
     /**
      * Publishes the health of the other nodes. The actor sends this message to itself, so that it
      * first applies all probe results and heartbeat changes that are already in its mailbox.
@@ -151,6 +153,7 @@ public final class NodeFailureDetector {
   }
 
   private final ActorRef<Command> self;
+  private final TimerScheduler<Command> timers;
   private final Setup setup;
   private final HeartbeatService heartbeats;
   private final NodeFeed feed;
@@ -175,19 +178,23 @@ public final class NodeFailureDetector {
    *
    * @param canStandIn whether this speaker can answer ARP and NDP on behalf of a node whose speaker
    *     is down. If not, such a node counts as down itself
-   * @param takeoverDelay how long a node keeps its addresses after it has failed
    */
   public static Behavior<Command> create(
-      String node, boolean canStandIn, Duration takeoverDelay, Setup setup) {
+      String node, boolean canStandIn, TakeoverTiming timing, Setup setup) {
     return Behaviors.setup(
         context -> {
-          var states = new NodeStates(node, canStandIn, takeoverDelay, System::nanoTime);
+          var states = new NodeStates(node, canStandIn, timing, System::nanoTime);
           return Behaviors.withTimers(
-              timers -> new NodeFailureDetector(context, states, setup).receive(context, timers));
+              timers -> new NodeFailureDetector(context, timers, states, setup).receive(context));
         });
   }
 
-  private NodeFailureDetector(ActorContext<Command> context, NodeStates states, Setup setup) {
+  private NodeFailureDetector(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      NodeStates states,
+      Setup setup) {
+    this.timers = timers;
     this.setup = setup;
     self = context.getSelf();
     heartbeats = setup.heartbeat().service();
@@ -198,13 +205,14 @@ public final class NodeFailureDetector {
     setup.heartbeat().listen(this::postObservation);
   }
 
-  private Behavior<Command> receive(ActorContext<Command> context, TimerScheduler<Command> timers) {
+  private Behavior<Command> receive(ActorContext<Command> context) {
     Members.poll(context, timers, Event.MEMBERS);
     timers.startTimerWithFixedDelay(Event.TICK, HealthTracker.TICK);
     return Behaviors.receive(Command.class)
         .onMessage(Listen.class, next -> run(() -> onListen(next)))
         .onMessage(Evidence.class, added -> run(() -> record(added.evidence())))
         .onMessageEquals(Event.TICK, () -> run(this::onTick))
+        .onMessageEquals(Event.SHORT_TICK, () -> run(this::onShortTick))
         .onMessageEquals(Event.PUBLISH, () -> run(this::publishPending))
         .onMessage(ReportsChanged.class, changed -> run(() -> onReports(changed.reports())))
         .onMessage(PlanChanged.class, changed -> run(() -> onPlan(changed.plan(), spread)))
@@ -260,6 +268,18 @@ public final class NodeFailureDetector {
     if (hasUnpublishedEvidence) {
       hasUnpublishedEvidence = false;
       tracker.refresh();
+      scheduleShortTick();
+    }
+  }
+
+  private void onShortTick() {
+    tracker.tick();
+    scheduleShortTick();
+  }
+
+  private void scheduleShortTick() {
+    if (tracker.isUrgent() && !timers.isTimerActive(Event.SHORT_TICK)) {
+      timers.startSingleTimer(Event.SHORT_TICK, HealthTracker.SHORT_TICK);
     }
   }
 
@@ -276,7 +296,7 @@ public final class NodeFailureDetector {
   }
 
   private void onTick() {
-    tracker.tick();
+    onShortTick();
     checkLan();
   }
 
@@ -298,6 +318,7 @@ public final class NodeFailureDetector {
   private void onPlan(Plan nextPlan, List<SpreadAddress> nextSpread) {
     plan = nextPlan;
     spread = nextSpread;
+    tracker.add(new NodeEvidence.Planned(plan));
     if (directory.updateCandidates(plan, spread)) {
       updatePeers();
       updateUnreachable();
@@ -347,6 +368,9 @@ public final class NodeFailureDetector {
       // answered, so only the speaker's process is missing.
       boolean silent = suspected.reason() == Suspicion.SILENT;
       recordStatus(peer, silent ? HeartbeatStatus.SILENT : HeartbeatStatus.NO_PROCESS, 0);
+      if (suspected.reason() == Suspicion.STALLED) {
+        directory.nodeAt(peer).ifPresent(node -> record(new NodeEvidence.Stalled(node)));
+      }
     } else if (observation instanceof Observation.Expired) {
       // The heartbeats of a peer that this speaker was not watching have stopped, and no probe has
       // shown whether its node or only its process is gone. Count it as unreachable rather than as

@@ -13,6 +13,7 @@ import io.herald.actors.nodes.NodeFeed;
 import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.health.heartbeat.MeshKey;
 import io.herald.health.liveness.KubeletResult;
+import io.herald.health.liveness.TakeoverTiming;
 import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
@@ -207,7 +208,7 @@ class NodeFailureDetectorTest {
             new NoKubelets(),
             LanHostProbes.NONE,
             host -> {});
-    return kit.spawn(NodeFailureDetector.create(node, true, Duration.ZERO, setup));
+    return kit.spawn(NodeFailureDetector.create(node, true, TakeoverTiming.IMMEDIATE, setup));
   }
 
   private static final class NoKubelets implements KubeletProbes {

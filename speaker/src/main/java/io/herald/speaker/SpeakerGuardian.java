@@ -177,7 +177,12 @@ public final class SpeakerGuardian {
     var reporter = children.spawn(ReplicationActors.reporter(node), "reporter");
     var ownReport =
         children.spawn(
-            OwnReport.create(settings, components.heartbeat(), components.nodeRules(), reporter),
+            OwnReport.create(
+                settings,
+                components.heartbeat(),
+                components.nodeRules(),
+                components.clusterState,
+                reporter),
             "own-report");
     var evidence = new EvidenceRelay(health);
     var receivers = new AnnouncementController.Receivers(allocator, evidence, claimSender);
@@ -239,6 +244,7 @@ public final class SpeakerGuardian {
                 ::check,
             () ->
                 components.nodeRules().map(rules -> rules.silentPods().answers()).orElse(List.of()),
+            settings.liveness().takeover().proof(),
             evidence,
             results),
         "node-checks");
@@ -262,10 +268,7 @@ public final class SpeakerGuardian {
     var health =
         children.spawn(
             NodeFailureDetector.create(
-                node,
-                components.addresses().canStandIn(),
-                settings.liveness().takeoverDelay(),
-                setup),
+                node, components.addresses().canStandIn(), settings.liveness().takeover(), setup),
             "health",
             URGENT);
     speaker.keys().listen(() -> health.tell(new NodeFailureDetector.KeysChanged()));

@@ -127,7 +127,7 @@ final class StatusRegistration {
         new PrematureTakeovers(
             node,
             components.clusterState,
-            components.nodeRules().isPresent(),
+            settings.liveness().takeover(),
             (formerOwner, family) ->
                 components
                     .nodeRules()

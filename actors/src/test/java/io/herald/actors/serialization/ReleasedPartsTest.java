@@ -3,6 +3,7 @@ package io.herald.actors.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
 import io.herald.model.testing.ReleasedFiles;
 import java.io.IOException;
 import java.util.Base64;
@@ -32,6 +33,17 @@ class ReleasedPartsTest {
     assertThat(entry.allPods()).contains(Set.of(IpAddress.parse("10.244.1.2"), unready));
     assertThat(entry.isTerminating(unready)).isFalse();
     assertThat(entry.probed()).isTrue();
+  }
+
+  @Test
+  void planOfFormat9_hasAddressesWhoseTakeoverMayCutTcpConnections() throws IOException {
+    var assignment =
+        ReplicatedCodecs.PLAN_PART.read(bytes("d007cff0", "plan")).assignments().get(0);
+
+    assertThat(assignment.isOwnedBy("n1")).isTrue();
+    assertThat(assignment.formerOwners()).containsExactly("n3");
+    assertThat(assignment.unready()).isTrue();
+    assertThat(assignment.connections()).isEqualTo(Assignment.Connections.TCP);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.IpConnectivity;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.TakeoverHarm;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,7 +59,16 @@ public final class PeerFacts {
   private NodeView nodes = NodeView.EMPTY;
   private Map<String, NodeStatus> statuses = Map.of();
   private Map<String, NodeStatus> takeoverStatuses = Map.of();
+  private Map<String, NodeStatus> provenStatuses = Map.of();
   private Set<String> connected = Set.of();
+
+  /**
+   * For each node whose failure is unproven, the speakers' reports of the moment when it went down.
+   * Later reports no longer show that packets could be passed to that node.
+   */
+  private final Map<String, Map<String, SpeakerReport>> reportsBeforeSilence = new HashMap<>();
+
+  private Map<String, SpeakerReport> latestReports = Map.of();
 
   PeerFacts(String node, LongSupplier nanoTime) {
     this.node = node;
@@ -84,6 +94,7 @@ public final class PeerFacts {
           }
         });
     reports = all;
+    latestReports = next;
     return changed;
   }
 
@@ -103,12 +114,17 @@ public final class PeerFacts {
     next.nodes().forEach((other, entry) -> statuses.put(other, entry.status()));
     takeoverStatuses = new HashMap<>(statuses);
     takeoverStatuses.keySet().removeAll(next.awaited());
+    provenStatuses = new HashMap<>(takeoverStatuses);
+    provenStatuses.keySet().removeAll(next.unproven());
+    reportsBeforeSilence.keySet().retainAll(next.unproven());
+    next.unproven().forEach(other -> reportsBeforeSilence.putIfAbsent(other, latestReports));
     Set<String> changed = new TreeSet<>(statuses.keySet());
     changed.add(node);
     changed.removeIf(
         other ->
             before.status(other) == next.status(other)
                 && before.awaited().contains(other) == next.awaited().contains(other)
+                && before.unproven().contains(other) == next.unproven().contains(other)
                 && Objects.equals(before.failures().get(other), next.failures().get(other)));
     return changed;
   }
@@ -120,11 +136,22 @@ public final class PeerFacts {
   /**
    * Returns the node statuses by which this node decides on a takeover. Nodes that seem dead but
    * are to keep their addresses for now, for example because this node may be the one that is cut
-   * off, are left out. Their status is then unknown, and an owner of unknown status is not
-   * replaced.
+   * off, are left out. So is an owner whose failure is unproven, if the takeover would cut
+   * connections. Their status is then unknown, and an owner of unknown status is not replaced.
    */
-  Map<String, NodeStatus> takeoverStatuses() {
-    return takeoverStatuses;
+  Map<String, NodeStatus> takeoverStatuses(Assignment planned) {
+    boolean waits =
+        planned
+            .owner()
+            .map(owner -> reportsBeforeSilence.get(owner.node()))
+            .flatMap(
+                before ->
+                    planned
+                        .candidate(node)
+                        .map(self -> TakeoverHarm.of(planned, self, before, nodes::mayRun)))
+            .filter(TakeoverHarm::cutsConnections)
+            .isPresent();
+    return waits ? provenStatuses : takeoverStatuses;
   }
 
   public NodeView nodes() {

@@ -401,7 +401,10 @@ public final class SituationTracker {
     return new Situation(
         node,
         assignment,
-        announced.isPresent() ? peers.statuses() : peers.takeoverStatuses(),
+        assignment
+            .filter(unused -> announced.isEmpty())
+            .map(peers::takeoverStatuses)
+            .orElse(peers.statuses()),
         assignment.map(peers::unable).orElse(Set.of()),
         assignment.flatMap(Assignment::owner).filter(peers::isSettledOwner).isPresent()
             && announced.filter(this::isFresh).isEmpty(),

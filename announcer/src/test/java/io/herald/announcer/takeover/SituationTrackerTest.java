@@ -9,6 +9,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Assignment.Connections;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
@@ -18,6 +19,7 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.testing.Takeovers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -712,6 +714,25 @@ class SituationTrackerTest {
     tracker.updateNodes(
         new NodeView(down.nodes(), down.watched(), Map.of(), Map.of(), Set.of("a")));
     assertThat(decision()).isNotInstanceOf(Decision.Probe.class);
+
+    assertThat(tracker.updateNodes(down)).containsExactly("a");
+    assertThat(decision()).isInstanceOf(Decision.Probe.class);
+  }
+
+  /** The standby stops reporting that it reaches the owner 2 s into the silence. */
+  @ParameterizedTest
+  @CsvSource({"TCP, a, true", "TCP, c, false", "NONE, c, true", "SCTP, a, false"})
+  void silentOwner_isTakenOverBeforeTheProof_onlyIfThatCutsNoConnection(
+      Connections kind, String reached, boolean atOnce) {
+    tracker.applyPlan(
+        Takeovers.plan(tracker.plan().assignment(VIP).orElseThrow().withConnections(kind)));
+    tracker.peers().updateReports(Map.of("b", Takeovers.passing("b", reached)));
+    NodeView down = Views.with(tracker.peers().nodes(), "a", NodeStatus.NODE_DOWN, now);
+
+    tracker.updateNodes(
+        new NodeView(down.nodes(), down.watched(), Map.of(), Map.of(), Set.of(), Set.of("a")));
+    tracker.peers().updateReports(Map.of("b", Takeovers.passing("b")));
+    assertThat(decision() instanceof Decision.Probe).isEqualTo(atOnce);
 
     assertThat(tracker.updateNodes(down)).containsExactly("a");
     assertThat(decision()).isInstanceOf(Decision.Probe.class);

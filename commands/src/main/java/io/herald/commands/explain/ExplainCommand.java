@@ -12,6 +12,7 @@ import io.herald.commands.report.NodeRulesNotes;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.ReturnPaths;
 import io.herald.commands.report.SpreadShares;
+import io.herald.commands.report.TakeoverNotes;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.ApiConnection;
@@ -97,6 +98,7 @@ public final class ExplainCommand extends ClusterSubcommand {
     List<Map<String, Object>> shares =
         SpreadShares.shares(found, speakers).stream().map(ExplainCommand::share).toList();
     List<Map<String, Object>> leases = new DynamicPoolRows(speakers.allocation()).leases(found);
+    List<String> takeovers = TakeoverNotes.explain(found.ingress(), speakers);
     List<String> replies = ReturnPaths.explain(found, decision, speakers);
     List<String> hints =
         decision.ours() ? ConnectionHints.read(client.cluster(), object) : List.of();
@@ -116,6 +118,7 @@ public final class ExplainCommand extends ClusterSubcommand {
       decision.leftOut().forEach(cause -> printLine("A node is left out: " + cause));
       NodeRulesNotes.explain(found, speakers).forEach(this::printLine);
       replies.forEach(this::printLine);
+      takeovers.forEach(this::printLine);
       if (served && !addresses.isEmpty()) {
         printLine(probes.sentence());
       }
@@ -156,6 +159,8 @@ public final class ExplainCommand extends ClusterSubcommand {
                   NodeRulesNotes.explain(found, speakers),
                   "replies",
                   replies,
+                  "takeovers",
+                  takeovers,
                   "probed",
                   served && probes == ProbeStatus.PROBED,
                   "leftOut",

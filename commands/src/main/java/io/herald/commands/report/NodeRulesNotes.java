@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  */
 public final class NodeRulesNotes {
   private static final String RULES_ARE_OFF =
-      "Note: the node rules are off, so every move of an address cuts its connections, even if its node was only briefly unreachable."
+      "Note: the node rules are off, so every move of an address cuts its connections, and a takeover waits until its node has certainly failed."
           + " Turn them on with bin/install --node-rules, the Helm value speaker.nodeRules.enabled, or an overlay (docs/upgrade.md#turn-on-the-node-rules).";
 
   private static final String NO_MODULE =

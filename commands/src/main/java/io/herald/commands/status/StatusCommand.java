@@ -12,6 +12,7 @@ import io.herald.commands.report.DynamicPoolRows;
 import io.herald.commands.report.FixAdvice;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.StrictOption;
+import io.herald.commands.report.TakeoverNotes;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.AllocatorSection;
@@ -75,11 +76,13 @@ public final class StatusCommand extends ClusterSubcommand {
         speakers.allocation().pools().stream().map(StatusCommand::pool).toList();
     List<Map<String, Object>> retiring =
         DepartingNodes.draining(speakers).stream().map(StatusCommand::retiring).toList();
+    List<String> takeovers = TakeoverNotes.summary(speakers);
     ReportedChecks checks = new ReportedChecks(speakers);
     DynamicPoolRows network = new DynamicPoolRows(speakers.allocation());
     ApiRecordsOutput apiRecords = ApiRecordsOutput.read(client, progress, statuses);
     if (output.isTable()) {
       printLine(summary(client.namespace(), speakers, statuses));
+      takeovers.forEach(this::printLine);
       List.of(nodes, pools, network.leases(), network.prefixes(), retiring)
           .forEach(rows -> Output.section(out(), rows));
       if (!problems.isEmpty()) {
@@ -116,6 +119,8 @@ public final class StatusCommand extends ClusterSubcommand {
               checks.unknown(),
               "problems",
               problems.stream().map(ProblemOutput::row).toList(),
+              "takeovers",
+              takeovers,
               "notes",
               notes);
       if (statuses.isAllUnknown()) {

@@ -38,7 +38,14 @@ final class Findings {
    * is reported. The report follows when the last of these probes has timed out, after {@link
    * ForwardingProber#TIMEOUT}.
    */
-  private static final Duration NODE_SILENCE = Duration.ofMillis(1500);
+  private static final Duration NODE_SILENCE = Duration.ofMillis(800);
+
+  /**
+   * The number of probes of the API server's Service that must go unanswered in a row. It is lower
+   * than for other Services, because two speakers must agree, and {@link FailureProof} asks for
+   * more.
+   */
+  private static final int NODE_MISSES = 6;
 
   /**
    * How long the probes of any Service but the API server's must go unanswered or be refused before
@@ -190,6 +197,25 @@ final class Findings {
                         || (history.hasStoppedAnswering() && !history.wasEverAnswered()));
   }
 
+  /**
+   * Returns whether this node has an interface through which the API server's Service has stopped
+   * answering on all routes. The probes bypass this node's firewall, so the interface passes
+   * nothing.
+   */
+  boolean hasSilentLink() {
+    return routes()
+        .filter(ProbeRoute::apiServer)
+        .collect(Collectors.groupingBy(route -> route.path().ownLink()))
+        .values()
+        .stream()
+        .anyMatch(
+            ofLink ->
+                ofLink.stream()
+                    .map(histories::get)
+                    .allMatch(
+                        history -> history.wasEverAnswered() && history.hasStoppedAnswering()));
+  }
+
   private Stream<ProbeHistory> apiServerHistories() {
     return routes().filter(ProbeRoute::apiServer).map(histories::get);
   }
@@ -208,7 +234,10 @@ final class Findings {
   }
 
   private boolean isSilent(ProbeRoute route) {
-    return histories.get(route).isSilentFor(route.apiServer() ? NODE_SILENCE : SERVICE_SILENCE);
+    ProbeHistory history = histories.get(route);
+    return route.apiServer()
+        ? history.isSilentFor(NODE_SILENCE, NODE_MISSES)
+        : history.isSilentFor(SERVICE_SILENCE);
   }
 
   /**

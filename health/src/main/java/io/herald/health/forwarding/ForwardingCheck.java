@@ -4,6 +4,7 @@ import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
 import io.herald.health.liveness.ForwardingResult;
 import io.herald.model.noderules.ClientAnswer;
+import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport;
@@ -39,9 +40,20 @@ public final class ForwardingCheck {
    */
   private static final Duration RESTART_TIME = Duration.ofMinutes(10);
 
+  /**
+   * A Cilium agent that becomes healthy this soon after a boot has no eBPF programs from before.
+   */
+  private static final Duration BOOT_TIME = Duration.ofMinutes(5);
+
+  /**
+   * How long such an agent gets to attach its programs. That takes half a minute on a busy node.
+   */
+  private static final Duration ATTACH_TIME = Duration.ofMinutes(1);
+
   private final Findings findings;
   private final ForwardingProber prober;
   private final OwnVerdict verdict;
+  private final FailureProof proof;
   private final UnansweredServices unanswered;
   private Topology topology;
 
@@ -57,6 +69,7 @@ public final class ForwardingCheck {
   private CiliumReport cilium = CiliumReport.NONE;
   private boolean agentMissed;
   private boolean agentWasHealthy;
+  private long agentStartsUntil;
   private DataPlane dataPlane = DataPlane.KUBE_PROXY;
   private Optional<Long> kubeProxyRanAt = Optional.empty();
 
@@ -66,6 +79,7 @@ public final class ForwardingCheck {
    * @param cancel sends a TCP reset for a probe that got no reply
    * @param clientAnswers supplies the handshakes that clients have recently completed through this
    *     node
+   * @param proofTime how long a failure must last before a move may cut connections
    * @param firstId a random number, which becomes the TCP sequence number of the first probe
    */
   public ForwardingCheck(
@@ -73,6 +87,7 @@ public final class ForwardingCheck {
       Consumer<Syn> send,
       Consumer<Syn> cancel,
       Supplier<List<ClientAnswer>> clientAnswers,
+      Duration proofTime,
       int firstId,
       long now) {
     this.topology = topology;
@@ -80,6 +95,7 @@ public final class ForwardingCheck {
     findings = new Findings(topology);
     prober = new ForwardingProber(findings, send, cancel, firstId, now);
     verdict = new OwnVerdict(topology, findings, clientAnswers);
+    proof = new FailureProof(proofTime);
     unanswered = new UnansweredServices(topology, clientAnswers);
   }
 
@@ -92,7 +108,29 @@ public final class ForwardingCheck {
     topology = next.withDataPlane(dataPlane);
     unanswered.update(topology);
     verdict.update(topology, now);
+    conclude(now);
+  }
+
+  private void conclude(long now) {
     verdict.conclude(now);
+    boolean suspected = verdict.failure().isPresent();
+    proof.update(topology, suspected, suspected && findings.hasSilentLink(), now);
+  }
+
+  /**
+   * Returns the Services to which this node should connect through its own kernel now, which is
+   * usually none. The caller must pass the result to {@link #connected}.
+   */
+  public List<ProbeTarget> startConnection(long now) {
+    return proof.startConnection(topology, now);
+  }
+
+  /**
+   * Records whether any of the Services from {@link #startConnection} has accepted a connection.
+   */
+  public void connected(boolean accepted, long now) {
+    proof.recordConnection(accepted);
+    conclude(now);
   }
 
   public void replied(Reply reply) {
@@ -126,13 +164,19 @@ public final class ForwardingCheck {
   /**
    * Records the result of one check of Cilium on this node. Like kube-proxy, its agent counts as
    * down only after two failed checks in a row.
+   *
+   * @param uptime supplies the time since this node has booted
    */
-  public void ciliumChecked(CiliumReport answer) {
+  public void ciliumChecked(CiliumReport answer, Supplier<Duration> uptime, long now) {
     boolean missed = answer.agent() == Agent.DOWN;
-    cilium =
-        new CiliumReport(answer.mode(), missed && !agentMissed ? cilium.agent() : answer.agent());
+    boolean healthy = answer.agent() == Agent.HEALTHY;
+    if (healthy && !agentWasHealthy) {
+      agentStartsUntil = uptime.get().compareTo(BOOT_TIME) < 0 ? now + ATTACH_TIME.toNanos() : now;
+    }
+    Agent agent = healthy && now - agentStartsUntil < 0 ? Agent.STARTING : answer.agent();
+    cilium = new CiliumReport(answer.mode(), missed && !agentMissed ? cilium.agent() : agent);
     agentMissed = missed;
-    agentWasHealthy |= answer.agent() == Agent.HEALTHY;
+    agentWasHealthy |= healthy;
   }
 
   /** Sends the probes that are due, and returns the time until the next tick. */
@@ -143,17 +187,17 @@ public final class ForwardingCheck {
       findings.update(topology);
     }
     boolean fast = prober.tick(topology, now);
-    verdict.conclude(now);
+    conclude(now);
     unanswered.recordClients();
     return fast ? ForwardingProber.FAST_INTERVAL : NORMAL_TICK;
   }
 
   /**
    * Returns the failure of this speaker's own node, if the other speakers' probes show that it does
-   * not forward traffic.
+   * not forward traffic, and {@link FailureProof} accepts that.
    */
   public Optional<NodeFailure> failure() {
-    return verdict.failure();
+    return verdict.failure().filter(unused -> proof.hasFailed());
   }
 
   /**
@@ -162,7 +206,7 @@ public final class ForwardingCheck {
    */
   public CheckReport report(long now) {
     return new CheckReport(
-        verdict.result(now),
+        proof.hasFailed() ? CheckReport.Result.BROKEN : verdict.result(now),
         kubeProxy,
         verdict.servedElsewhere(),
         findings.silentPaths(now),
@@ -202,6 +246,14 @@ public final class ForwardingCheck {
               topology.self(),
               "the Service default/kubernetes has stopped answering through this node, but the node keeps its addresses, because no other node is known to work",
               "check the API server, and kube-proxy and the firewall on this node; if only this node is broken, run kubectl herald drain"));
+    }
+    if (proof.isUnconfirmed(now)) {
+      problems.add(
+          Problem.warning(
+              ProblemCode.NODE_CHECK_UNDECIDED,
+              topology.self(),
+              "the other nodes' probes through this node go unanswered, but the node keeps its addresses, because a firewall may be dropping only the probes and a move could cut connections",
+              "allow the probes in this node's firewall; if its clients get no answer either, run kubectl herald drain"));
     }
     boolean replaced = topology.replacesKubeProxy();
     boolean proxyFailed =

@@ -57,7 +57,7 @@ final class OwnVerdict {
    * speakers take longer than this to report a failure, so a connection from before the failure
    * never counts.
    */
-  private static final Duration CLIENT_MARGIN = Duration.ofMillis(1500);
+  private static final Duration CLIENT_MARGIN = Duration.ofMillis(1200);
 
   /**
    * How long to wait before a Service counts as broken through an interface on which a firewall
@@ -300,8 +300,9 @@ final class OwnVerdict {
   }
 
   /**
-   * Returns the failure of this node if the API server's Service has stopped answering through it.
-   * The failure excludes the IP families in which the node still forwards another Service.
+   * Returns the suspected failure of this node if the API server's Service has stopped answering
+   * through it. The failure excludes the IP families in which the node still forwards another
+   * Service.
    */
   Optional<NodeFailure> failure() {
     Set<IpFamily> families = EnumSet.noneOf(IpFamily.class);
@@ -333,9 +334,10 @@ final class OwnVerdict {
     return nodes;
   }
 
+  /** Returns the result for a node that has not failed the check. */
   Result result(long now) {
     if (failure().isPresent()) {
-      return Result.BROKEN;
+      return Result.UNKNOWN;
     }
     if (probedSince.isEmpty()) {
       return topology.plan().version().equals(PlanVersion.NONE) ? Result.PENDING : Result.UNKNOWN;

@@ -170,7 +170,11 @@ final class ProbeHistory {
    * no answer.
    */
   boolean isSilentFor(Duration time) {
-    return missesInARow >= WINDOW && missedAt - silentSince >= time.toNanos();
+    return isSilentFor(time, WINDOW);
+  }
+
+  boolean isSilentFor(Duration time, int misses) {
+    return missesInARow >= misses && missedAt - silentSince >= time.toNanos();
   }
 
   long silentSince() {

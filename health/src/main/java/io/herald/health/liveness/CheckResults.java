@@ -2,6 +2,8 @@ package io.herald.health.liveness;
 
 import io.herald.model.snapshot.NodeFailure.Check;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,6 +19,10 @@ import java.util.Optional;
  * accepts, but is silent   HANG_TIMEOUT        HANG_TIMEOUT          HANG_TIMEOUT
  * is unreachable           CONFIRMED_TIMEOUT   no limit              no limit
  * </pre>
+ *
+ * <p>These limits hold if moving the node's addresses would cut connections, and none is then
+ * shorter than {@link TakeoverTiming#proof}. If the move is harmless, {@link #suspected} accepts
+ * weaker signs.
  *
  * <p>The last row separates a node that has lost the pods' network from one that has lost only a
  * management network. A node that has lost the pods' network may still answer ARP on the LAN while
@@ -61,6 +67,19 @@ record CheckResults(
   private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(30);
 
   /**
+   * Replaces {@link #CONFIRMED_TIMEOUT} for a kubelet that refuses connections, if the move is
+   * harmless. The speaker, the kubelet and the forwarding probes are three independent signs.
+   */
+  private static final Duration QUICK_STOP_TIMEOUT = Duration.ofMillis(500);
+
+  /**
+   * Replaces {@link #HANG_TIMEOUT} if the speaker hangs too, and the move is harmless. It allows
+   * for one TLS handshake. A speaker that is being replaced does not count, because its successor's
+   * start makes the node busy.
+   */
+  private static final Duration QUICK_HANG_TIMEOUT = Duration.ofMillis(900);
+
+  /**
    * Returns these results with one more kubelet probe. If the kubelet did not answer, its downtime
    * grows by {@code elapsed} nanoseconds.
    */
@@ -81,19 +100,48 @@ record CheckResults(
     return new CheckResults(KubeletResult.ANSWERS, 0, kubeletSeen, forwarding);
   }
 
-  Optional<Check> failed() {
-    if (kubeletSeen
-        && kubeletTimeout().filter(limit -> kubeletDownFor >= limit.toNanos()).isPresent()) {
+  /** Returns whether no check can fail with these results, however long they last. */
+  boolean isClean() {
+    return kubelet == KubeletResult.ANSWERS && forwarding != ForwardingResult.FAILING;
+  }
+
+  /**
+   * Returns the check that the node fails, if moving its addresses cuts no connection.
+   *
+   * @param stalled whether the node's speaker hangs
+   */
+  Optional<Check> suspected(boolean stalled) {
+    Optional<Duration> timeout = kubeletTimeout();
+    if (kubelet == KubeletResult.HANGS && stalled) {
+      timeout = Optional.of(QUICK_HANG_TIMEOUT);
+    } else if (kubelet == KubeletResult.STOPPED && isLossy()) {
+      timeout = Optional.of(QUICK_STOP_TIMEOUT);
+    }
+    return failed(timeout, true);
+  }
+
+  /** Returns the check that the node has failed for at least the time {@code proof}. */
+  Optional<Check> proven(Duration proof, Duration failsForwardingFor) {
+    return failed(
+        kubeletTimeout().map(timeout -> Collections.max(List.of(timeout, proof))),
+        failsForwardingFor.compareTo(proof) >= 0);
+  }
+
+  private Optional<Check> failed(Optional<Duration> timeout, boolean forwardingCounts) {
+    if (kubeletSeen && timeout.filter(limit -> kubeletDownFor >= limit.toNanos()).isPresent()) {
       return Optional.of(Check.KUBELET);
     }
-    return forwarding == ForwardingResult.FAILING
+    return forwardingCounts && forwarding == ForwardingResult.FAILING
         ? Optional.of(Check.FORWARDING)
         : Optional.empty();
   }
 
+  private boolean isLossy() {
+    return forwarding == ForwardingResult.DEGRADED || forwarding == ForwardingResult.FAILING;
+  }
+
   private Optional<Duration> kubeletTimeout() {
-    boolean lossy =
-        forwarding == ForwardingResult.DEGRADED || forwarding == ForwardingResult.FAILING;
+    boolean lossy = isLossy();
     Duration otherwise =
         forwarding == ForwardingResult.PASSING ? RESTART_TIMEOUT : UNCONFIRMED_TIMEOUT;
     return switch (kubelet) {

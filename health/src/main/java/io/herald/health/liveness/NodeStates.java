@@ -5,7 +5,10 @@ import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.TakeoverHarm;
 import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -47,6 +51,9 @@ public final class NodeStates {
    */
   private static final Duration MAX_PROBE_WEIGHT = Duration.ofMillis(1600);
 
+  /** How long the caller uses short ticks after a node's speaker has gone missing. */
+  private static final Duration URGENT_FOR = Duration.ofSeconds(10);
+
   private static final class Tracked {
     NodeState state = NodeState.UNKNOWN;
     HeartbeatStatus heartbeat = HeartbeatStatus.UNKNOWN;
@@ -65,13 +72,22 @@ public final class NodeStates {
      */
     boolean unreachable;
 
+    /** True if the node's speaker hangs, as opposed to having ended. */
+    boolean stalled;
+
+    /** The time since which the node has been down, or has had a speaker that is not a member. */
+    OptionalLong downSince = OptionalLong.empty();
+
+    /** The time since which the node has failed the forwarding check without interruption. */
+    OptionalLong failsForwardingSince = OptionalLong.empty();
+
     boolean probing;
     Optional<Long> probedAt = Optional.empty();
   }
 
   private final String self;
   private final boolean canStandIn;
-  private final Duration takeoverDelay;
+  private final TakeoverTiming timing;
   private final LongSupplier nanoTime;
   private final OwnConnectivity connectivity = new OwnConnectivity();
   private final Map<String, Long> failingSince = new HashMap<>();
@@ -80,6 +96,7 @@ public final class NodeStates {
   private Set<String> watched = Set.of();
   private Map<String, SpeakerlessNode> speakerless = Map.of();
   private NodeList list = NodeList.NONE;
+  private Plan plan = Plan.EMPTY;
   private NodeView view = NodeView.EMPTY;
 
   /**
@@ -87,20 +104,17 @@ public final class NodeStates {
    *
    * @param canStandIn whether this speaker can answer ARP and NDP on behalf of a node whose speaker
    *     is down. If not, a node whose speaker is down counts as down itself
-   * @param takeoverDelay how long a node keeps its addresses after it has gone down or failed a
-   *     check
    */
-  public NodeStates(
-      String self, boolean canStandIn, Duration takeoverDelay, LongSupplier nanoTime) {
-    this.takeoverDelay = takeoverDelay;
+  public NodeStates(String self, boolean canStandIn, TakeoverTiming timing, LongSupplier nanoTime) {
+    this.timing = timing;
     this.self = self;
     this.canStandIn = canStandIn;
     this.nanoTime = nanoTime;
   }
 
-  /** Creates the node states for a speaker that has no takeover delay. */
+  /** Creates the node states for a speaker whose takeovers never wait. */
   public NodeStates(String self, boolean canStandIn, LongSupplier nanoTime) {
-    this(self, canStandIn, Duration.ZERO, nanoTime);
+    this(self, canStandIn, TakeoverTiming.IMMEDIATE, nanoTime);
   }
 
   private Tracked node(String name) {
@@ -109,6 +123,11 @@ public final class NodeStates {
 
   public void reports(Map<String, SpeakerReport> next) {
     reports = next;
+  }
+
+  /** Replaces the plan, which shows whether moving a node's addresses would cut connections. */
+  public void planned(Plan next) {
+    plan = next;
   }
 
   /** Replaces the probe results of the nodes that run no speaker. */
@@ -146,6 +165,8 @@ public final class NodeStates {
     node.state = node.state.heartbeat(node.heartbeat, nanoTime.getAsLong());
     if (!wasMissed || !status.isMissed()) {
       node.kernelAlive = false;
+      node.stalled = false;
+      node.failsForwardingSince = OptionalLong.empty();
       node.checks = node.checks.reset();
       node.failed = Optional.empty();
       node.probedAt = status.isMissed() ? Optional.empty() : node.probedAt;
@@ -154,6 +175,11 @@ public final class NodeStates {
     if (wasMissed && status.isArriving()) {
       connectivity.heard(nanoTime.getAsLong());
     }
+  }
+
+  /** Records that a node's heartbeats are missing because its speaker hangs. */
+  public void stalled(String name) {
+    node(name).stalled = true;
   }
 
   /**
@@ -231,7 +257,7 @@ public final class NodeStates {
         (name, node) -> {
           node.checks =
               node.checks.forwarding(results.getOrDefault(name, ForwardingResult.UNKNOWN));
-          updateFailure(node);
+          updateFailure(name, node);
         });
   }
 
@@ -249,7 +275,7 @@ public final class NodeStates {
     if (!node.heartbeat.isMissed() || (result == KubeletResult.UNREACHABLE && !hearsMajority())) {
       node.checks = node.checks.reset();
     }
-    updateFailure(node);
+    updateFailure(name, node);
   }
 
   private boolean hearsMajority() {
@@ -261,11 +287,47 @@ public final class NodeStates {
     return 2 * (heard + 1) > watched.size() + 1;
   }
 
-  private void updateFailure(Tracked node) {
-    node.failed = isChecked(node) ? node.checks.failed() : Optional.empty();
-    if (node.failed.isPresent()) {
-      node.state = node.state.interrupted(nanoTime.getAsLong());
+  private void updateFailure(String name, Tracked node) {
+    long now = nanoTime.getAsLong();
+    node.failsForwardingSince =
+        node.checks.forwarding() == ForwardingResult.FAILING
+            ? OptionalLong.of(node.failsForwardingSince.orElse(now))
+            : OptionalLong.empty();
+    Duration failsForwardingFor = Duration.ofNanos(now - node.failsForwardingSince.orElse(now));
+    if (!isChecked(node) || node.checks.isClean()) {
+      node.failed = Optional.empty();
+    } else if (isMoveHarmless(name)) {
+      node.failed = node.checks.suspected(node.stalled);
+    } else {
+      node.failed = node.checks.proven(timing.proof(), failsForwardingFor);
     }
+    if (node.failed.isPresent()) {
+      node.state = node.state.interrupted(now);
+    }
+  }
+
+  /**
+   * Returns whether all connections would survive if a node lost its addresses. A speaker without a
+   * plan cannot know that.
+   */
+  private boolean isMoveHarmless(String name) {
+    return !plan.version().equals(PlanVersion.NONE)
+        && !TakeoverHarm.cutsAnyOf(name, plan, reports, view::mayRun);
+  }
+
+  /**
+   * Returns whether a decision about a node is imminent, so that the caller should call {@link
+   * #view} and {@link #kubeletsToProbe} more often than usual.
+   */
+  public boolean isUrgent() {
+    long now = nanoTime.getAsLong();
+    return !view.unproven().isEmpty()
+        || nodes.values().stream()
+            .anyMatch(
+                node ->
+                    isChecked(node)
+                        && node.failed.isEmpty()
+                        && now - node.state.since() < URGENT_FOR.toNanos());
   }
 
   private static boolean isChecked(Tracked node) {
@@ -342,7 +404,21 @@ public final class NodeStates {
         .removeIf(name -> isDelayed(failingSince.computeIfAbsent(name, unused -> now), now));
     Set<String> awaited = new HashSet<>(entries.keySet());
     awaited.removeIf(name -> !isAwaited(entries.get(name), now));
-    view = new NodeView(entries, watched, failures, speakerless, awaited);
+    Set<String> unproven = new HashSet<>();
+    nodes.forEach(
+        (name, node) -> {
+          node.downSince =
+              isReplaceable(entries.get(name))
+                  ? OptionalLong.of(node.downSince.orElse(now))
+                  : OptionalLong.empty();
+          // A failed health check has already waited for its own proof.
+          if (node.downSince.isPresent()
+              && node.failed.isEmpty()
+              && now - node.downSince.getAsLong() < timing.proof().toNanos()) {
+            unproven.add(name);
+          }
+        });
+    view = new NodeView(entries, watched, failures, speakerless, awaited, unproven);
     return view;
   }
 
@@ -357,13 +433,18 @@ public final class NodeStates {
     return !reports.containsKey(name) && (list.isDeleted(name) || (node != null && node.answers()));
   }
 
+  /** Returns whether a standby would take over from a node with this status. */
+  private static boolean isReplaceable(NodeView.Entry entry) {
+    return entry.status() == NodeStatus.NODE_DOWN || entry.status() == NodeStatus.RESTARTED;
+  }
+
   private boolean isAwaited(NodeView.Entry entry, long now) {
-    return (entry.status() == NodeStatus.NODE_DOWN || entry.status() == NodeStatus.RESTARTED)
+    return isReplaceable(entry)
         && (isDelayed(entry.since(), now) || connectivity.explains(entry.since(), now));
   }
 
   private boolean isDelayed(long since, long now) {
-    return now - since < takeoverDelay.toNanos();
+    return now - since < timing.delay().toNanos();
   }
 
   private NodeView.Entry entry(String name, Tracked node, long now) {

@@ -79,6 +79,13 @@ public final class TcpProbe implements PendingProbe {
         .orElse(Result.NONE);
   }
 
+  /** Returns whether any of the ports accepts a connection. The call blocks. */
+  static boolean anyAccepts(Collection<InetSocketAddress> ports, Duration timeout)
+      throws IOException {
+    return connectAll(null, ports, timeout, results -> results.anyMatch(Result.ACCEPTED::equals))
+        .containsValue(Result.ACCEPTED);
+  }
+
   /**
    * Returns the targets whose TCP port accepts a connection. The call blocks for at most {@link
    * #LISTEN_TIMEOUT}, plus the time of any DNS lookups in {@code port}.

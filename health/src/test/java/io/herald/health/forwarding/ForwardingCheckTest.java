@@ -525,7 +525,8 @@ class ForwardingCheckTest {
   })
   void kubeProxy_isDownAfterTwoFailedHealthChecks(String checks, KubeProxy expected) {
     Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
-    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, 0, 0);
+    ForwardingCheck check =
+        new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, Duration.ZERO, 0, 0);
 
     checks
         .chars()
@@ -540,16 +541,47 @@ class ForwardingCheckTest {
   @CsvSource({"-, UNKNOWN", "+-, HEALTHY", "+--, DOWN", "--+, HEALTHY", "+-+-, HEALTHY"})
   void ciliumAgent_isDownAfterTwoFailedHealthChecks(String checks, Agent expected) {
     Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
-    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, 0, 0);
+    ForwardingCheck check =
+        new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, Duration.ZERO, 0, 0);
 
     checks
         .chars()
         .forEach(
             result ->
                 check.ciliumChecked(
-                    new CiliumReport(Mode.UNKNOWN, result == '+' ? Agent.HEALTHY : Agent.DOWN)));
+                    new CiliumReport(Mode.UNKNOWN, result == '+' ? Agent.HEALTHY : Agent.DOWN),
+                    () -> Duration.ofDays(1),
+                    0));
 
     assertThat(check.report(0).cilium().agent()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30, 0, STARTING", "30, 59, STARTING", "30, 60, HEALTHY", "3600, 0, HEALTHY"})
+  void ciliumAgent_isStartingOnlyAfterABoot(int uptime, int healthyFor, Agent expected) {
+    Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
+    ForwardingCheck check =
+        new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, Duration.ZERO, 0, 0);
+    var healthy = new CiliumReport(Mode.UNKNOWN, Agent.HEALTHY);
+
+    check.ciliumChecked(healthy, () -> Duration.ofSeconds(uptime), 0);
+    check.ciliumChecked(
+        healthy,
+        () -> Duration.ofSeconds(uptime + healthyFor),
+        Duration.ofSeconds(healthyFor).toNanos());
+
+    assertThat(check.report(0).cilium().agent()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5})
+  void firewallDropsOnlyTheProbes_withoutNodeRules_isOnlyReported(int nodes) {
+    SimulatedLan lan = SimulatedLan.settled(nodes);
+    lan.onlyProbesAreLost = true;
+    lan.network = dropsThrough("n1");
+
+    assertThat(lan.run(300).everFailed).isEmpty();
+    assertThat(lan.problems("n1")).contains("NodeCheckUndecided");
   }
 
   /** The checks are four minutes apart. */
@@ -567,7 +599,8 @@ class ForwardingCheckTest {
   void kubeProxy_isAbsentOnlyBesideAnEbpfDataPlane_unlessItHasJustRun(
       String answers, KubeProxy expected) {
     Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
-    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, 0, 0);
+    ForwardingCheck check =
+        new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, Duration.ZERO, 0, 0);
     long now = 0;
     for (String answer : answers.split(" ", -1)) {
       now += Duration.ofMinutes(4).toNanos();
@@ -733,7 +766,8 @@ class ForwardingCheckTest {
   @CsvSource({"HEALTHY NONE NONE, 1", "NONE NONE NONE, 0", "HEALTHY NONE NONE HEALTHY, 0"})
   void lastKubeProxy_isReportedAsDown_onlyIfItHasBeenHealthy(String answers, int problems) {
     Topology alone = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
-    ForwardingCheck check = new ForwardingCheck(alone, syn -> {}, syn -> {}, List::of, 0, 0);
+    ForwardingCheck check =
+        new ForwardingCheck(alone, syn -> {}, syn -> {}, List::of, Duration.ZERO, 0, 0);
 
     Stream.of(answers.split(" ", -1))
         .forEach(answer -> check.kubeProxyChecked(ProxyAnswer.valueOf(answer), 0));

@@ -87,7 +87,13 @@ final class SimulatedLan {
       topology = new Topology(name, reports, states.view(), plan);
       check =
           new ForwardingCheck(
-              topology, this::send, syn -> {}, this::clientAnswers, random.nextInt(), now);
+              topology,
+              this::send,
+              syn -> {},
+              this::clientAnswers,
+              Duration.ZERO,
+              random.nextInt(),
+              now);
       reported = bareReport(name);
       publish(reported);
     }
@@ -138,6 +144,9 @@ final class SimulatedLan {
       if (nextTick <= now) {
         tick();
       }
+      if (!check.startConnection(now).isEmpty()) {
+        check.connected(onlyProbesAreLost || network.replier(name, name, API).isPresent(), now);
+      }
       SpeakerReport report = bareReport(name).withChecks(check.failure(), check.report(now));
       if (!report.equals(reported)) {
         reported = report;
@@ -169,6 +178,10 @@ final class SimulatedLan {
   final Set<Integer> deniedPorts = new HashSet<>();
   final Set<Problem> everReported = new HashSet<>();
   Network network = HEALTHY;
+
+  /** Whether a node's own connections work even if probes through it do not. */
+  boolean onlyProbesAreLost;
+
   ToLongFunction<String> delay = via -> 0;
   int sent;
 

@@ -76,7 +76,8 @@ class AwaitedNodesTest {
   }
 
   private NodeStates hearing(Duration delay, String... peers) {
-    NodeStates states = new NodeStates("self", true, delay, () -> now);
+    NodeStates states =
+        new NodeStates("self", true, new TakeoverTiming(delay, Duration.ZERO), () -> now);
     states.watch(Set.of(peers));
     Stream.of(peers).forEach(peer -> states.heartbeat(peer, HeartbeatStatus.HEARD, 1));
     return states;

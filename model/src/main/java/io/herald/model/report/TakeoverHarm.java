@@ -4,7 +4,9 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -19,6 +21,11 @@ public enum TakeoverHarm {
   CONNECTIONS_SURVIVE,
   CUTS_TCP,
   CUTS_SCTP;
+
+  /** Returns the name in JSON, such as {@code cuts-tcp}. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
 
   public boolean cutsConnections() {
     return this == CUTS_TCP || this == CUTS_SCTP;
@@ -55,6 +62,16 @@ public enum TakeoverHarm {
     };
   }
 
+  /** Returns what happens if the first standby that is up takes over; empty if there is none. */
+  public static Optional<TakeoverHarm> ofFirstStandby(
+      Assignment planned, Map<String, SpeakerReport> reports, Predicate<String> isUp) {
+    return planned.candidates().stream()
+        .skip(1)
+        .filter(standby -> isUp.test(standby.node()))
+        .findFirst()
+        .map(standby -> of(planned, standby, reports, isUp));
+  }
+
   /**
    * Returns whether a connection would be cut if each address of {@code owner} went to its first
    * standby that is up.
@@ -63,13 +80,8 @@ public enum TakeoverHarm {
       String owner, Plan plan, Map<String, SpeakerReport> reports, Predicate<String> isUp) {
     return plan.assignments().values().stream()
         .filter(planned -> planned.isOwnedBy(owner))
-        .anyMatch(
-            planned ->
-                planned.candidates().stream()
-                    .skip(1)
-                    .filter(standby -> isUp.test(standby.node()))
-                    .limit(1)
-                    .anyMatch(standby -> of(planned, standby, reports, isUp).cutsConnections()));
+        .flatMap(planned -> ofFirstStandby(planned, reports, isUp).stream())
+        .anyMatch(TakeoverHarm::cutsConnections);
   }
 
   private static List<RingReport> rings(String node, Map<String, SpeakerReport> reports) {

@@ -2,13 +2,17 @@ package io.herald.model.state;
 
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.TakeoverHarm;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -21,24 +25,34 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
 
   public record Version(long term, long sequence) {}
 
+  /**
+   * One address of the plan.
+   *
+   * @param takeover the label of the {@link TakeoverHarm}, or an empty string without a standby
+   */
   public record Address(
       String address,
       long epoch,
       List<String> services,
       List<Node> candidates,
       boolean retiring,
-      List<String> formerOwners) {}
+      List<String> formerOwners,
+      String takeover) {}
 
   public record Node(String node, String interfaces) {}
 
-  public static PlanEntry of(Plan plan) {
+  public static PlanEntry of(Plan plan, Map<String, SpeakerReport> reports, NodeView nodes) {
     return new PlanEntry(
         new Version(plan.version().term(), plan.version().sequence()),
-        plan.assignments().values().stream().map(PlanEntry::entry).toList(),
+        plan.assignments().values().stream()
+            .map(
+                planned ->
+                    entry(planned, TakeoverHarm.ofFirstStandby(planned, reports, nodes::mayRun)))
+            .toList(),
         Records.texts(plan.pools()));
   }
 
-  private static Address entry(Assignment entry) {
+  private static Address entry(Assignment entry, Optional<TakeoverHarm> takeover) {
     List<Node> nodes =
         entry.candidates().stream()
             .map(candidate -> new Node(candidate.node(), candidate.links().toString()))
@@ -49,7 +63,8 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
         Records.texts(entry.services()),
         nodes,
         entry.retiring(),
-        entry.formerOwners());
+        entry.formerOwners(),
+        takeover.map(TakeoverHarm::label).orElse(""));
   }
 
   /**

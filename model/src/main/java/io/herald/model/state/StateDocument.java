@@ -72,6 +72,9 @@ public record StateDocument(
    *
    * @param runtime "jvm" or "native". It is empty for speakers older than 0.7.0, which all use a
    *     JVM
+   * @param takeoverDelayMillis the wait before every takeover
+   * @param takeoverProofMillis the wait before a takeover that cuts connections, or 0 if the
+   *     operator has set the delay
    */
   public record SpeakerInfo(
       String node,
@@ -81,7 +84,9 @@ public record StateDocument(
       boolean ignoreExcludeLabel,
       boolean honourExcludeLabelStrictly,
       String configMap,
-      boolean withdrawDeadEndpoints) {}
+      boolean withdrawDeadEndpoints,
+      long takeoverDelayMillis,
+      long takeoverProofMillis) {}
 
   /**
    * The UUID that identifies a speaker's Akka cluster. It is empty until the speaker has joined.

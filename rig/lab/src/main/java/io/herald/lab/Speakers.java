@@ -79,6 +79,11 @@ final class Speakers {
                 environment.put("HERALD_BGP_FRR_SOCKETS", folder.toString());
                 environment.put("HERALD_BGP_EXCLUSIVE", "true");
               });
+      if (!Boolean.parseBoolean(extra.get("HERALD_NODE_RULES_ENABLED"))) {
+        // The lab tests and measures the takeover itself. Without the node rules, each one would
+        // first wait for 5 s.
+        environment.put("HERALD_LIVENESS_TAKEOVER_DELAY", "0s");
+      }
       environment.putAll(extra);
       var command = command();
       if ("kubernetes".equals(environment.get("HERALD_DISCOVERY_METHOD"))) {

@@ -196,6 +196,14 @@ class CiliumIT {
 
     @Test
     @Order(3)
+    void announcingNodeIsInterrupted_noConnectionBreaks() {
+      installAndServe();
+
+      assertTakeoversWait("with Cilium", List.of(300, 1500, 4000));
+    }
+
+    @Test
+    @Order(3)
     void move_cutsTheConnections_asItSays() {
       installAndServe();
 

@@ -7,7 +7,10 @@ import io.herald.cluster.spread.OpenConnections.Outcome;
 import io.herald.cluster.spread.Target;
 import io.herald.lab.HostNames;
 import io.herald.lab.SpeakerExpectations;
+import io.herald.lab.fault.Fault;
 import io.herald.lab.node.Node;
+import io.herald.lab.probe.ProbeSpec;
+import io.herald.lab.probe.RunningProbe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,6 +123,42 @@ class InterruptionsIT extends TrafficFixture {
             restartSwitch(first);
           });
     }
+  }
+
+  @Test
+  @Order(3)
+  void behindASourceFilter_announcingNodeIsInterrupted_noConnectionBreaks() {
+    installAsTheReadmeSays();
+    onSwitch(DROP_PASSED);
+
+    assertTakeoversWait("behind a source filter", List.of(300, 1500, 4000));
+  }
+
+  @Test
+  @Order(3)
+  void nodeFlaps_itsPodsAreMarkedAtMostFiveTimes() {
+    installAsTheReadmeSays();
+    settle();
+    long before = markedPods();
+
+    for (int round = 0; round < 24; round++) {
+      silence(c, 1000);
+      pause(4000);
+    }
+
+    long marks = markedPods() - before;
+    Figures.print(
+        "a node is silent for 1 s in every 5 s, for two minutes",
+        "its pod was marked %d times".formatted(marks));
+    assertThat(marks).isBetween(1L, 5L);
+  }
+
+  private long markedPods() {
+    return cluster.nodes().stream()
+        .flatMap(node -> SpeakerExpectations.ask(node, "/metrics").lines())
+        .filter(line -> line.startsWith("herald_withdrawn_pods_total "))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
   }
 
   /** Calico's eBPF data plane translates only the connections that it has seen begin. */
@@ -241,28 +280,89 @@ class InterruptionsIT extends TrafficFixture {
   }
 
   @Test
-  @Order(11)
-  void withoutRules_aPrematureTakeoverIsReported_andADelayPreventsIt() {
+  @Order(10)
+  @Tag("gate")
+  void withoutRules_announcingNodeIsInterrupted_noConnectionBreaks() {
     herald.installAnew();
     serve();
+
+    assertTakeoversWait("without rules", List.of(1500));
+    assertThat(herald.kubectl("get events --field-selector=reason=PrematureTakeover")).isBlank();
+  }
+
+  @Test
+  @Order(10)
+  void withoutRules_anySilenceOrDroppedProbes_breakNoConnection() {
+    herald.installAnew();
+    serve();
+
+    assertTakeoversWait("without rules", List.of(300, 600, 4000));
+    assertSurvive(
+        "without rules, a firewall drops the probes for 30 s",
+        () -> {
+          var repair = Fault.FIREWALL.inject(cluster, a);
+          try {
+            pause(30_000);
+            assertThat(SpeakerExpectations.ask(a, "/state")).contains("NodeCheckUndecided");
+          } finally {
+            repair.run();
+          }
+        });
+  }
+
+  @Test
+  @Order(10)
+  void withoutRules_nodeLosesPower_onlyAnAddressWithTcpWaits() {
+    herald.installAnew();
+    serve();
+    herald.kubectl(
+        "patch service cluster -p {\"spec\":{\"ports\":[{\"name\":\"udp\",\"port\":7,\"protocol\":\"UDP\"}]}} --type=merge");
+    await().untilAsserted(() -> assertThat(command("explain cluster")).contains("is immediate"));
+    workload.announceFrom(a, targets);
+    workload.awaitStandbys(targets);
+    var client = cluster.client();
+    var probes =
+        Stream.of(CLUSTER_ADDRESS, ADDRESS)
+            .map(address -> client.start(ProbeSpec.neighbor(address).every(20)))
+            .toList();
+    try {
+      long death = a.powerOff();
+      for (var address : List.of(CLUSTER_ADDRESS, ADDRESS)) {
+        await()
+            .pollInterval(Duration.ofMillis(20))
+            .until(
+                () ->
+                    client.answers(address, death).stretches().stream()
+                        .anyMatch(stretch -> !stretch.mac().equals(a.host().addresses().mac())));
+        var time = Duration.ofNanos(System.nanoTime() - death);
+        boolean tcp = address.equals(ADDRESS);
+        Figures.print(
+            "without rules, the takeover of an address with " + (tcp ? "TCP" : "only UDP"),
+            Figures.seconds(time));
+        assertThat(time.compareTo(Duration.ofSeconds(5)) >= 0).isEqualTo(tcp);
+      }
+    } finally {
+      probes.forEach(RunningProbe::stop);
+    }
+  }
+
+  @Test
+  @Order(11)
+  void withoutRules_anExplicitDelayOfZero_takesOverAtOnce_andThatIsReported() {
+    herald.installAnew();
+    serve();
+    set("HERALD_LIVENESS_TAKEOVER_DELAY=0s");
     settle();
+
     assertReset(
-        "without rules, the announcing node is silent for 1.5 s", a, () -> silence(a, 1500));
+        "with a delay of 0s, the announcing node is silent for 1.5 s", a, () -> silence(a, 1500));
     await()
         .untilAsserted(
             () ->
                 assertThat(herald.kubectl("get events --field-selector=reason=PrematureTakeover"))
-                    .contains(a + " was back", "--node-rules", "HERALD_LIVENESS_TAKEOVER_DELAY"));
+                    .contains(a + " was back", "HERALD_LIVENESS_TAKEOVER_DELAY"));
     assertThat(SpeakerExpectations.ask(herald.awaitAnnouncer(ADDRESS), "/metrics"))
         .containsPattern("herald_premature_takeovers_total [1-9]");
-
-    set("HERALD_LIVENESS_TAKEOVER_DELAY=5s");
-    assertSurvive("with a delay, the announcing node is silent for 3.5 s", () -> silence(a, 3500));
-    assertSurvive(
-        "with a delay, the announcing node loses its carrier for 3 s", () -> unplug(a, 3000));
-    a.powerOff();
-    await().until(() -> herald.awaitAnnouncer(ADDRESS) != a);
-    herald.awaitPage(ADDRESS);
   }
 
   /** The survivor then hears neither a speaker nor the router, as if it were cut off. */
@@ -316,10 +416,6 @@ class InterruptionsIT extends TrafficFixture {
       var answers = cluster.client().answers(target.address(), since);
       assertThat(answers.answerers()).as("%s", answers).isEqualTo(1);
     }
-  }
-
-  private void unplug(Node node, int millis) {
-    interrupt("ip link set " + node + " down", millis, "ip link set " + node + " up");
   }
 
   /** All ports go down for 10 s, and return 1 s apart. */

@@ -247,6 +247,30 @@ abstract class TrafficFixture {
         "bridge link set dev " + node + " state 3");
   }
 
+  void unplug(Node node, int millis) {
+    interrupt("ip link set " + node + " down", millis, "ip link set " + node + " up");
+  }
+
+  /** Interrupts node a for each of these times, where a takeover would cut the connections. */
+  void assertTakeoversWait(String where, List<Integer> times) {
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(command("explain cluster"))
+                    .contains("waits 5 s, because it cuts TCP connections"));
+    assertThat(command("status")).contains("waits 5 s");
+    for (int millis : times) {
+      assertSurvive(
+          "%s, the announcing node is silent for %d ms".formatted(where, millis),
+          () -> silence(a, millis));
+      assertThat(announcers()).containsExactly(a);
+      assertSurvive(
+          "%s, the announcing node loses its carrier for %d ms".formatted(where, millis),
+          () -> unplug(a, millis));
+      assertThat(announcers()).containsExactly(a);
+    }
+  }
+
   void setPorts(String state, Node... nodes) {
     for (var node : nodes) {
       cluster.lan().namespace().run("ip", "link", "set", node.name(), state).orThrow("ip link set");

@@ -8,11 +8,13 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.typed.Cluster;
 import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.replication.ClusterState;
 import io.herald.actors.replication.Members;
 import io.herald.actors.replication.ReplicationActors;
 import io.herald.announcer.takeover.DebouncedLinks;
 import io.herald.datapath.NodeRules;
 import io.herald.health.NodeChecks;
+import io.herald.health.liveness.TakeoverTiming;
 import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
@@ -20,9 +22,11 @@ import io.herald.model.net.Link;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.IpConnectivity;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.TakeoverHarm;
 import io.herald.runtime.Boot;
 import io.herald.speaker.settings.Settings;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -60,6 +64,7 @@ public final class OwnReport {
   private final HeartbeatPort heartbeat;
   private final Optional<NodeRules> nodeRules;
   private final ActorRef<ReplicationActors.ReporterCommand> reporter;
+  private final ClusterState cluster;
   private final long boot = Boot.id();
   private final DebouncedLinks debouncedLinks = new DebouncedLinks();
   private List<Link> links = List.of();
@@ -67,12 +72,18 @@ public final class OwnReport {
   private Optional<MemberId> runningMemberId = Optional.empty();
   private boolean leaving;
 
+  /**
+   * Whether losing this node's addresses would have cut connections when its interfaces changed.
+   */
+  private boolean lossCutsConnections;
+
   private OwnReport(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Settings settings,
       HeartbeatPort heartbeat,
       Optional<NodeRules> nodeRules,
+      ClusterState cluster,
       ActorRef<ReplicationActors.ReporterCommand> reporter) {
     this.context = context;
     node = settings.node().name();
@@ -80,6 +91,7 @@ public final class OwnReport {
     this.timers = timers;
     this.heartbeat = heartbeat;
     this.nodeRules = nodeRules;
+    this.cluster = cluster;
     this.reporter = reporter;
     ActorRef<Command> self = context.getSelf();
     nodeRules.ifPresent(rules -> rules.listen(() -> self.tell(Event.REFRESH)));
@@ -89,12 +101,14 @@ public final class OwnReport {
       Settings settings,
       HeartbeatPort heartbeat,
       Optional<NodeRules> nodeRules,
+      ClusterState cluster,
       ActorRef<ReplicationActors.ReporterCommand> reporter) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new OwnReport(context, timers, settings, heartbeat, nodeRules, reporter)
+                    new OwnReport(
+                            context, timers, settings, heartbeat, nodeRules, cluster, reporter)
                         .receive()));
   }
 
@@ -110,6 +124,10 @@ public final class OwnReport {
 
   private Behavior<Command> onLinks(LinksChanged changed) {
     links = changed.links();
+    if (!debouncedLinks.isWaiting()) {
+      lossCutsConnections =
+          TakeoverHarm.cutsAnyOf(node, cluster.plan(), cluster.speakers(), cluster.nodes()::mayRun);
+    }
     return publish();
   }
 
@@ -141,7 +159,8 @@ public final class OwnReport {
 
   /**
    * Returns how much longer than usual this speaker waits before it reports that an interface has
-   * lost its carrier, an address or a route. Normally that is the configured takeover delay.
+   * lost its carrier, an address or a route. That is the configured takeover delay, or the rest of
+   * the time that proves a failure if the report would cut connections.
    *
    * <p>The wait is longer if the interface that carries the heartbeats has no carrier, and
    * practically unlimited while this node seems to be cut off from the others. The other speakers
@@ -149,18 +168,20 @@ public final class OwnReport {
    * carrier is back, and would then move addresses even if the switch had failed for all nodes.
    */
   private Duration lossDelay() {
+    TakeoverTiming timing = liveness.takeover();
+    Duration proof =
+        lossCutsConnections ? timing.proof().minus(IpConnectivity.GRACE_PERIOD) : Duration.ZERO;
+    Duration delay = Collections.max(List.of(timing.delay(), proof));
     IpAddress own = IpAddress.of(heartbeat.local().getAddress());
     if (links.stream()
         .noneMatch(
             link ->
                 !link.carrier()
                     && link.subnets().stream().map(Cidr::address).anyMatch(own::equals))) {
-      return liveness.takeoverDelay();
+      return delay;
     }
     boolean cutOff = !NodeFeed.of(context.getSystem()).current().awaited().isEmpty();
-    return cutOff
-        ? Duration.ofDays(1)
-        : liveness.takeoverDelay().plus(liveness.heartbeatDeadline().multipliedBy(2));
+    return cutOff ? Duration.ofDays(1) : delay.plus(liveness.heartbeatDeadline().multipliedBy(2));
   }
 
   private SpeakerReport report(MemberId memberId, List<Link> reported) {

@@ -2,6 +2,7 @@ package io.herald.speaker.events;
 
 import io.herald.actors.replication.ClusterState;
 import io.herald.announcer.AnnouncerListener;
+import io.herald.health.liveness.TakeoverTiming;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 /**
  * Detects takeovers that did more harm than good: this node took over an address, which reset its
  * open connections, and the previous owner was back within {@link #WINDOW}. Each case is counted,
- * published as an event and listed as a problem, so that the operator can delay takeovers, or turn
- * on the nftables rules that keep connections open when an address moves. Thread-safe.
+ * published as an event and listed as a problem, so that the operator can remove the takeover delay
+ * that has caused it. By default such a takeover waits, and nothing is reported. Thread-safe.
  */
 public final class PrematureTakeovers implements AnnouncerListener {
 
@@ -44,7 +44,7 @@ public final class PrematureTakeovers implements AnnouncerListener {
 
   private final String self;
   private final ClusterState cluster;
-  private final boolean hasNodeRules;
+  private final boolean takesOverEarly;
   private final BiPredicate<String, IpFamily> keepsConnections;
   private final Consumer<String> warn;
   private final LongSupplier nanoTime;
@@ -55,6 +55,7 @@ public final class PrematureTakeovers implements AnnouncerListener {
   /**
    * Creates a detector that has seen no takeover yet.
    *
+   * @param timing decides whether a takeover can cut connections before a failure is proven
    * @param keepsConnections tests whether this node's nftables rules forward the packets of an IP
    *     family to the named previous owner. In that case a takeover resets no connection, and is
    *     ignored.
@@ -63,14 +64,15 @@ public final class PrematureTakeovers implements AnnouncerListener {
   public PrematureTakeovers(
       String self,
       ClusterState cluster,
-      boolean hasNodeRules,
+      TakeoverTiming timing,
       BiPredicate<String, IpFamily> keepsConnections,
       Consumer<String> warn,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.self = self;
     this.cluster = cluster;
-    this.hasNodeRules = hasNodeRules;
+    takesOverEarly =
+        timing.proof().isZero() && timing.delay().compareTo(TakeoverTiming.DEFAULT_PROOF) < 0;
     this.keepsConnections = keepsConnections;
     this.warn = warn;
   }
@@ -80,6 +82,7 @@ public final class PrematureTakeovers implements AnnouncerListener {
     cluster
         .plan()
         .assignment(address)
+        .filter(planned -> takesOverEarly && planned.connections() != Assignment.Connections.NONE)
         .flatMap(Assignment::owner)
         .map(Candidate::node)
         .filter(owner -> !keepsConnections.test(owner, address.family()))
@@ -94,8 +97,10 @@ public final class PrematureTakeovers implements AnnouncerListener {
   public synchronized void nodeReturned(String node) {
     long now = nanoTime.getAsLong();
     Takeover last = byFormerOwner.remove(node);
-    Optional<String> advice = advice(DataPlane.of(self, cluster.speakers()), hasNodeRules);
-    if (advice.isPresent() && last != null && now - last.at() < WINDOW.toNanos()) {
+    // Cilium's DSR with Maglev keeps most connections by itself.
+    if (last != null
+        && now - last.at() < WINDOW.toNanos()
+        && DataPlane.of(self, cluster.speakers()) != DataPlane.CILIUM_DSR) {
       count++;
       Problem problem =
           Problem.warning(
@@ -103,29 +108,10 @@ public final class PrematureTakeovers implements AnnouncerListener {
               node,
               "%s was back %d ms after another node took over %s, which reset the open connections"
                   .formatted(node, Duration.ofNanos(now - last.at()).toMillis(), last.address()),
-              advice.get());
+              "remove the setting HERALD_LIVENESS_TAKEOVER_DELAY, so that takeovers wait where they would cut connections");
       recent.put(node, new Report(problem, now));
       warn.accept(problem.line());
     }
-  }
-
-  /**
-   * Returns how the operator can keep the connections in a takeover. The result is empty if Cilium
-   * already keeps them, so that there is nothing to report.
-   */
-  static Optional<String> advice(DataPlane dataPlane, boolean hasNodeRules) {
-    if (dataPlane == DataPlane.CILIUM_DSR) {
-      return Optional.empty();
-    }
-    String alternative = "";
-    if (dataPlane.replacesKubeProxy()) {
-      alternative = "let Cilium use DSR with Maglev (docs/cilium.md), or ";
-    } else if (!hasNodeRules) {
-      alternative =
-          "turn on the node rules (bin/install --node-rules, or the Helm value speaker.nodeRules.enabled), or ";
-    }
-    return Optional.of(
-        "to keep them, " + alternative + "delay takeovers with HERALD_LIVENESS_TAKEOVER_DELAY");
   }
 
   public synchronized List<Problem> problems() {

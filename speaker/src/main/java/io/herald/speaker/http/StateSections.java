@@ -86,7 +86,9 @@ public final class StateSections {
       Optional<Wire> wire,
       Supplier<List<PeerView>> peers) {
     ClusterState cluster = speaker.cluster();
-    state.section(StateSection.PLAN, () -> write(PlanEntry.of(cluster.plan())));
+    state.section(
+        StateSection.PLAN,
+        () -> write(PlanEntry.of(cluster.plan(), cluster.speakers(), cluster.nodes())));
     state.section(
         StateSection.ANNOUNCED, () -> each(speaker.announced(), StateSections::announced));
     state.section(
@@ -249,7 +251,9 @@ public final class StateSections {
                 settings.services().ignoreExcludeLabel(),
                 settings.services().honourExcludeLabelStrictly(),
                 settings.services().configMap(),
-                settings.kubernetes().withdrawDeadEndpoints()));
+                settings.kubernetes().withdrawDeadEndpoints(),
+                settings.liveness().takeover().delay().toMillis(),
+                settings.liveness().takeover().proof().toMillis()));
     state.section(StateSection.SPEAKER, () -> speaker);
   }
 

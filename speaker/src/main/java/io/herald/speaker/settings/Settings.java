@@ -10,6 +10,7 @@ import io.herald.bootstrap.BootstrapSettings.Encryption;
 import io.herald.bootstrap.BootstrapSettings.Network;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.health.heartbeat.HeartbeatSettings;
+import io.herald.health.liveness.TakeoverTiming;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ public record Settings(
       Duration heartbeatInterval,
       Duration heartbeatDeadline,
       Duration stalledDeadline,
-      Duration takeoverDelay,
+      TakeoverTiming takeover,
       boolean checkForwarding) {}
 
   /**
@@ -191,6 +192,10 @@ public record Settings(
     var herald = new Section(config, formerKeys, "herald", problems);
     var network = network(herald.child("network"));
     boolean spreads = herald.child("spread").flag("enabled");
+    var silentNodeTimeout =
+        herald
+            .child("node-rules")
+            .duration("silent-node-timeout", Duration.ZERO, Duration.ofMinutes(1));
     var settings =
         new Settings(
             node(herald.child("node")),
@@ -209,14 +214,12 @@ public record Settings(
                 herald.child("encryption").text("folder")),
             kubernetes(herald.child("kubernetes")),
             services(herald.child("services")),
-            liveness(herald.child("liveness")),
+            liveness(herald.child("liveness"), silentNodeTimeout),
             announcing(herald.child("announcing")),
             new Bgp(herald.child("bgp").text("frr-sockets"), herald.child("bgp").flag("exclusive")),
             new NodeRules(
                 herald.child("node-rules").flag("enabled") || spreads,
-                herald
-                    .child("node-rules")
-                    .duration("silent-node-timeout", Duration.ZERO, Duration.ofMinutes(1)),
+                silentNodeTimeout,
                 herald.child("node-rules").flag("move-on-cordon"),
                 herald.child("node-rules").flag("assume-kube-proxy"),
                 herald.child("node-rules").flag("skip-dead-pods"),
@@ -309,7 +312,7 @@ public record Settings(
         section.text("config-map", DNS_NAME, "the name of a ConfigMap"));
   }
 
-  private static Liveness liveness(Section section) {
+  private static Liveness liveness(Section section, Duration silentNodeTimeout) {
     var interval =
         section.duration(
             "hello-interval", HeartbeatSettings.MIN_INTERVAL, HeartbeatSettings.MAX_INTERVAL);
@@ -330,7 +333,12 @@ public record Settings(
               .formatted(Section.text(stalled), Section.text(deadline)));
     }
     var delay = section.duration("takeover-delay", Duration.ZERO, Duration.ofMinutes(1));
-    return new Liveness(interval, deadline, stalled, delay, section.flag("check-forwarding"));
+    // An explicit delay replaces the wait for proof, so that 0s makes every takeover immediate.
+    var takeover =
+        section.isDefault("takeover-delay")
+            ? TakeoverTiming.waitingFor(silentNodeTimeout)
+            : new TakeoverTiming(delay, Duration.ZERO);
+    return new Liveness(interval, deadline, stalled, takeover, section.flag("check-forwarding"));
   }
 
   private static Announcing announcing(Section section) {

@@ -2,27 +2,44 @@ package io.herald.speaker.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.model.report.DataPlane;
-import org.junit.jupiter.api.Test;
+import io.herald.actors.replication.ClusterState;
+import io.herald.health.liveness.TakeoverTiming;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Assignment.Connections;
+import io.herald.model.testing.Takeovers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PrematureTakeoversTest {
-  @ParameterizedTest
-  @CsvSource({
-    "KUBE_PROXY, false, turn on the node rules",
-    "KUBE_PROXY, true,  delay takeovers",
-    "CILIUM,     false, let Cilium use DSR",
-    "CILIUM,     true,  let Cilium use DSR"
-  })
-  void advice_beginsWithWhatHelps(DataPlane dataPlane, boolean hasNodeRules, String first) {
-    assertThat(PrematureTakeovers.advice(dataPlane, hasNodeRules).orElseThrow())
-        .startsWith("to keep them, " + first)
-        .endsWith("HERALD_LIVENESS_TAKEOVER_DELAY");
-  }
 
-  @Test
-  void withDsr_nothingIsReported() {
-    assertThat(PrematureTakeovers.advice(DataPlane.CILIUM_DSR, true)).isEmpty();
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the defaults,             0, 5, TCP,  false, 0",
+    "an explicit delay of 0s,  0, 0, TCP,  false, 1",
+    "an explicit delay of 5s,  5, 0, TCP,  false, 0",
+    "only UDP,                 0, 0, NONE, false, 0",
+    "the connections survive,  0, 0, TCP,  true,  0"
+  })
+  void ownerReturnsSoon(
+      String name, int delay, int proof, Connections kind, boolean survive, int reports) {
+    Assignment address = Takeovers.address("a", "b").withConnections(kind);
+    ClusterState cluster = new ClusterState();
+    cluster.updatePlan(Takeovers.plan(address));
+    List<String> events = new ArrayList<>();
+    var timing = new TakeoverTiming(Duration.ofSeconds(delay), Duration.ofSeconds(proof));
+    var takeovers =
+        new PrematureTakeovers(
+            "b", cluster, timing, (node, family) -> survive, events::add, () -> 0);
+
+    takeovers.tookOver(address.address());
+    takeovers.nodeReturned("a");
+
+    assertThat(events)
+        .hasSize(reports)
+        .allMatch(event -> event.contains("HERALD_LIVENESS_TAKEOVER_DELAY"));
+    assertThat(takeovers.count()).isEqualTo(reports);
   }
 }

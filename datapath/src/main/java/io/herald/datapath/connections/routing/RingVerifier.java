@@ -164,8 +164,9 @@ public final class RingVerifier {
 
   /**
    * Updates the state of each peer from the probes that have come back since the last call. A node
-   * that fails a health check counts as silent even if it returns probes, because its connections
-   * would hang.
+   * that fails the kubelet check counts as silent even if it returns probes, because nothing
+   * answers there any more. One that fails the forwarding check stays, because that concerns only
+   * new connections.
    *
    * @param returned the source MAC addresses of the probes that came back
    * @param elapsed the time since the probes were sent
@@ -190,8 +191,7 @@ public final class RingVerifier {
       Duration missed = tracked.silent.isZero() ? elapsed : elapsed.plus(tracked.unprobed);
       tracked.unprobed = Duration.ZERO;
       boolean answered =
-          !Collections.disjoint(returned, tracked.peer.macs())
-              && !nodes.fails(node, segment.probed());
+          !Collections.disjoint(returned, tracked.peer.macs()) && !nodes.failsKubeletCheck(node);
       tracked.silent = answered || timeoutSuspended ? Duration.ZERO : tracked.silent.plus(missed);
       boolean lost = tracked.member && tracked.silent.compareTo(timeout) >= 0;
       tracked.blocked =

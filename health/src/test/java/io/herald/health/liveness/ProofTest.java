@@ -1,0 +1,97 @@
+package io.herald.health.liveness;
+
+import static io.herald.model.testing.Takeovers.address;
+import static io.herald.model.testing.Takeovers.passing;
+import static io.herald.model.testing.Takeovers.plan;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.model.nodes.HeartbeatStatus;
+import io.herald.model.nodes.NodeView;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests how long the standby "b" needs until the failure of the owner "a" may move an address. */
+class ProofTest {
+  private static final long TICK_MILLIS = 100;
+  private static final long LIMIT_MILLIS = 20_000;
+
+  private long now;
+  private final NodeStates nodes =
+      new NodeStates("b", true, TakeoverTiming.waitingFor(Duration.ZERO), () -> now);
+
+  private void start(boolean connectionsSurvive) {
+    nodes.reports(Map.of("a", passing("a"), "b", passing("b", connectionsSurvive ? "a" : "c")));
+    nodes.planned(plan(address("a", "b")));
+    nodes.watch(Set.of("a"));
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
+    probeKubelets(KubeletResult.ANSWERS);
+  }
+
+  private void probeKubelets(KubeletResult result) {
+    nodes.kubeletsToProbe().forEach(node -> nodes.kubelet(node.node(), result));
+  }
+
+  private long millisUntil(Predicate<NodeView> condition, KubeletResult kubelet) {
+    long millis = 0;
+    for (; millis < LIMIT_MILLIS; millis += TICK_MILLIS) {
+      probeKubelets(kubelet);
+      if (condition.test(nodes.view())) {
+        break;
+      }
+      now += Duration.ofMillis(TICK_MILLIS).toNanos();
+    }
+    return millis;
+  }
+
+  @Test
+  void silence_isProvenAfterFiveSeconds_whichBeginAgainWhenTheNodeReturns() {
+    start(false);
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
+    nodes.view();
+    now += Duration.ofSeconds(4).toNanos();
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
+    assertThat(nodes.view().unproven()).isEmpty();
+
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
+    assertThat(millisUntil(view -> view.unproven().isEmpty(), KubeletResult.UNREACHABLE))
+        .isEqualTo(5000);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # case                        | harmless | stalled | kubelet | forwarding | ms
+          stopped                       | true     | false   | STOPPED | DEGRADED   | 500
+          stopped, without rules        | false    | false   | STOPPED | DEGRADED   | 5000
+          hung                          | true     | true    | HANGS   | PASSING    | 900
+          hung, without rules           | false    | true    | HANGS   | PASSING    | 7000
+          busy with a new speaker       | true     | false   | HANGS   | PASSING    | 7000
+          only the speaker hangs        | true     | true    | ANSWERS | PASSING    | 20000
+          probes lost                   | true     | false   | ANSWERS | FAILING    | 0
+          probes lost, without rules    | false    | false   | ANSWERS | FAILING    | 5000
+          """)
+  void nodeWithoutASpeaker_failsSooner_ifTheMoveIsHarmless(
+      String name,
+      boolean harmless,
+      boolean stalled,
+      KubeletResult kubelet,
+      ForwardingResult forwarding,
+      long millis) {
+    start(harmless);
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
+    if (stalled) {
+      nodes.stalled("a");
+    }
+    nodes.forwarding(Map.of("a", forwarding));
+
+    assertThat(millisUntil(view -> !view.failures().isEmpty(), kubelet)).isEqualTo(millis);
+    assertThat(nodes.view().unproven()).as("the takeover does not wait again").isEmpty();
+  }
+}
