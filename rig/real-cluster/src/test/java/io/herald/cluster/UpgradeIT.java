@@ -51,7 +51,7 @@ class UpgradeIT {
   private static final Release RELEASE_0_4 = new Release("0.4.0", "1d0770fe");
   private static final Release RELEASE_0_5 = new Release("0.5.0", "256b4623");
   private static final Release RELEASE_0_6 = new Release("0.6.0", "a8156776");
-  private static final Release LAST_RELEASE = new Release("0.7.0", "f542476f");
+  private static final Release LAST_RELEASE = new Release("0.8.0", "d007cff0");
 
   /** Version 0.2.0 cannot keep its Lease with this delay. */
   private static final Duration WRITE_DELAY = Duration.ofMillis(1200);
