@@ -541,7 +541,11 @@ final class AllocatorActor {
    */
   private ClusterSnapshot observeCluster(AllocatorState state) {
     ClusterSnapshot observed =
-        inputs.addObservations(inputs.snapshot().orElseThrow(), planner.orElseThrow().plan());
+        inputs.addObservations(
+            inputs.snapshot().orElseThrow(), planner.orElseThrow().plan(), settings.node());
+    if (inputs.toleratesSilence()) {
+      schedule.requestLater();
+    }
     reporter.reportKubeProxies(observed);
     Collection<SpeakerReport> speakers = inputs.speakers().values();
     PoolFacts facts =

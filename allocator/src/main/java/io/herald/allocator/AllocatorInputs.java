@@ -13,6 +13,7 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.placement.history.BriefSilences;
 import io.herald.placement.history.LocalTraffic;
 import io.herald.placement.history.ObservedNodes;
 import io.herald.placement.plan.PlannerInput.SpeakerRoster;
@@ -47,6 +48,7 @@ final class AllocatorInputs {
 
   private final Cluster cluster;
   private final LocalTraffic localTraffic = new LocalTraffic();
+  private final BriefSilences briefSilences = new BriefSilences();
   private final ObservedNodes observedNodes = new ObservedNodes();
   private Optional<ClusterSnapshot> snapshot = Optional.empty();
   private Map<String, SpeakerReport> speakers = Map.of();
@@ -125,16 +127,24 @@ final class AllocatorInputs {
 
   /**
    * Returns the API server's snapshot with what Herald has observed itself. Nodes get their
-   * interfaces and failed health checks, and new pods are left out until their node's kube-proxy
-   * sends traffic to them.
+   * interfaces and failed health checks, briefly silent nodes are tolerated, and new pods are left
+   * out until their node's kube-proxy sends traffic to them.
+   *
+   * @param self the name of this node
    */
-  ClusterSnapshot addObservations(ClusterSnapshot read, Plan plan) {
-    return observedNodes.addTo(
-        localTraffic.withoutUnverified(read, plan),
-        live.links(),
-        view.failures(),
-        speakers.values(),
-        System.nanoTime());
+  ClusterSnapshot addObservations(ClusterSnapshot read, Plan plan, String self) {
+    long now = System.nanoTime();
+    // ObservedNodes comes first, because it would take the other two's edits for changes that a
+    // proxy can miss.
+    ClusterSnapshot observed =
+        observedNodes.addTo(read, live.links(), view.failures(), speakers.values(), now);
+    return localTraffic.withoutUnverified(
+        briefSilences.addTo(observed, plan, view, self, now), plan);
+  }
+
+  /** Returns whether a node keeps addresses only because it is silent or has just returned. */
+  boolean toleratesSilence() {
+    return briefSilences.toleratesAny();
   }
 
   /**

@@ -432,7 +432,7 @@ public final class AllocatorProblems {
   /**
    * Returns a problem for each address that answers through another node, but not through its
    * owner. The problem can persist, because Herald moves an address only once after a forwarding
-   * failure, and not at all if Services share it.
+   * failure, and not at all if Services share it or the move would cut connections.
    */
   private Stream<Problem> ofUnservedAddresses() {
     List<Problem> problems = new ArrayList<>();

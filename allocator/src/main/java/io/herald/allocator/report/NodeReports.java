@@ -35,7 +35,7 @@ public final class NodeReports {
 
   private static final String KUBE_PROXY_DOWN =
       "kube-proxy, or the Cilium agent in its place, is not healthy on this node, although it is on"
-          + " other nodes; until it is back, the node gets no new addresses, and loses those whose pods change";
+          + " other nodes; until it is back, the node gets no new addresses, and can lose those whose Services or pods change";
 
   private final Consumer<Event> publish;
   private Set<String> reported = Set.of();

@@ -21,7 +21,14 @@ import java.util.concurrent.TimeUnit;
 public final class KubeProxyClient {
   private static final Duration TIMEOUT = Duration.ofMillis(500);
   private static final int THREADS = 8;
-  private static final byte[] REQUEST = "GET /healthz HTTP/1.0\r\n\r\n".getBytes(US_ASCII);
+
+  /**
+   * The request for a proxy's health. Without the header, a Cilium agent reports a failure while it
+   * cannot reach the API server, although it forwards as before. kube-proxy ignores the header.
+   */
+  private static final byte[] REQUEST =
+      "GET /healthz HTTP/1.0\r\nrequire-k8s-connectivity: false\r\n\r\n".getBytes(US_ASCII);
+
   private static final int STATUS_LENGTH = "HTTP/1.0 200".length();
 
   /**

@@ -80,8 +80,8 @@ final class EndpointsIndex {
    * of a gateway, or a hand-written entry that points outside the cluster.
    *
    * <p>Kubernetes lists pods with different ports in different slices. A node whose pods lack some
-   * of the ports counts as serving but not as ready, so that a node that serves all ports ranks
-   * higher.
+   * of the ports counts as serving and tolerated, but not as ready. A new address therefore prefers
+   * a node that serves all ports.
    */
   private Endpoints gather(Collection<Slice> parts) {
     boolean anyServing = parts.stream().anyMatch(Slice::anyServing);
@@ -94,6 +94,7 @@ final class EndpointsIndex {
     TreeSet<String> serving = new TreeSet<>();
     TreeSet<String> ready = new TreeSet<>();
     Set<String> notTerminating = new HashSet<>();
+    Set<String> lackingPorts = new HashSet<>();
     Map<String, Integer> counts = new HashMap<>();
     for (Slice part : parts) {
       serving.addAll(part.serving().resolve(nodes));
@@ -105,10 +106,16 @@ final class EndpointsIndex {
           ready.add(node);
           counts.merge(node, 1, Integer::sum);
         }
+      } else {
+        lackingPorts.addAll(part.ready().resolve(nodes));
       }
       part.notServing().resolve(nodes).forEach(node -> counts.putIfAbsent(node, 0));
     }
     counts.entrySet().removeIf(count -> count.getValue() <= 1 && serving.contains(count.getKey()));
+    lackingPorts.removeAll(ready);
+    Set<String> unready = new HashSet<>(notTerminating);
+    unready.removeAll(ready);
+    unready.removeAll(lackingPorts);
     return new Endpoints(
         anyServing,
         serving,
@@ -118,6 +125,8 @@ final class EndpointsIndex {
         List.copyOf(parts.stream().flatMap(part -> part.unreadyPods().stream()).toList()),
         notTerminating.size() == 1 ? notTerminating.stream().findAny() : Optional.empty(),
         List.copyOf(parts.stream().flatMap(part -> part.terminatingPods().stream()).toList()),
-        parts.stream().anyMatch(Slice::hasPodsWithoutPorts));
+        parts.stream().anyMatch(Slice::hasPodsWithoutPorts),
+        unready,
+        lackingPorts);
   }
 }

@@ -10,6 +10,7 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -107,7 +108,9 @@ class EndpointsIndexTest {
                 List.of(),
                 Optional.of("a"),
                 List.of(),
-                false));
+                false,
+                Set.of(),
+                Set.of()));
   }
 
   /** The first pod is ready on node a. */
@@ -167,6 +170,9 @@ class EndpointsIndexTest {
     assertThat(String.join(" ", endpoints.readyNodes())).isEqualTo(ready);
     assertThat(endpoints.podNode()).isEqualTo(Optional.ofNullable(podNode));
     assertThat(endpoints.podStates()).hasSize(jobPorts.isEmpty() ? 1 : 2);
+    assertThat(endpoints.forAnnouncers(Set.of("a", "b")).readyNodes())
+        .isEqualTo(endpoints.servingNodes());
+    assertThat(endpoints.unreadyNodes()).isEqualTo(applicationReady ? Set.of() : Set.of("a"));
     assertThat(endpoints.selectsPodsWithoutPorts()).isEqualTo(jobPorts.isEmpty());
   }
 

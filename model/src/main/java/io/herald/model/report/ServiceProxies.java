@@ -4,6 +4,7 @@ import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CiliumReport.Agent;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -14,10 +15,12 @@ import java.util.TreeMap;
  * rules up to date: kube-proxy, or the agent of an eBPF data plane.
  *
  * @param healthy the nodes whose proxy is healthy
+ * @param starting those of the healthy nodes whose proxy may not forward Services yet
  * @param down the nodes whose proxy is down, each with the proxy's name. It is empty if no proxy is
  *     healthy, because the cluster may then use one that Herald does not know
  */
-public record ServiceProxies(Set<String> healthy, SortedMap<String, ServiceProxies.Proxy> down) {
+public record ServiceProxies(
+    Set<String> healthy, Set<String> starting, SortedMap<String, ServiceProxies.Proxy> down) {
 
   /** A service proxy, and the port on which it reports its health. */
   public enum Proxy {
@@ -59,13 +62,17 @@ public record ServiceProxies(Set<String> healthy, SortedMap<String, ServiceProxi
   /** Evaluates the speakers' reports, which are given by node name. */
   public static ServiceProxies of(Map<String, CheckReport> reports) {
     Map<String, Proxy> healthy = new HashMap<>();
+    Set<String> starting = new HashSet<>();
     SortedMap<String, Proxy> down = new TreeMap<>();
     reports.forEach(
         (node, report) -> {
           Proxy proxy = Proxy.of(DataPlane.of(report, reports.values()));
           boolean cilium = proxy == Proxy.CILIUM;
           Agent agent = report.cilium().agent();
-          if (cilium ? agent == Agent.HEALTHY : report.kubeProxy() == KubeProxy.HEALTHY) {
+          if (cilium && agent == Agent.STARTING) {
+            healthy.put(node, proxy);
+            starting.add(node);
+          } else if (cilium ? agent == Agent.HEALTHY : report.kubeProxy() == KubeProxy.HEALTHY) {
             healthy.put(node, proxy);
           } else if (cilium ? agent == Agent.DOWN : report.kubeProxy().isMissing()) {
             down.put(node, proxy);
@@ -77,6 +84,6 @@ public record ServiceProxies(Set<String> healthy, SortedMap<String, ServiceProxi
       // A node whose agent has not run since it booted shows no sign of Cilium.
       down.replaceAll((node, proxy) -> Proxy.CILIUM);
     }
-    return new ServiceProxies(Set.copyOf(healthy.keySet()), down);
+    return new ServiceProxies(Set.copyOf(healthy.keySet()), Set.copyOf(starting), down);
   }
 }

@@ -1,11 +1,13 @@
 package io.herald.model.snapshot;
 
 import io.herald.model.net.IpAddress;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -28,6 +30,10 @@ import java.util.TreeSet;
  * @param terminatingPods the addresses of the endpoints that are terminating
  * @param selectsPodsWithoutPorts whether the Service selects a ready pod that has none of its
  *     target ports
+ * @param unreadyNodes the nodes that have no ready endpoint, but one that is not terminating
+ * @param toleratedNodes the nodes that count as ready for the addresses that they announce already,
+ *     although they may be missing from {@code readyNodes}. Their ready pods lack some of the
+ *     ports, or their pods have lost their readiness during a brief silence of the node
  */
 public record Endpoints(
     boolean anyServing,
@@ -38,11 +44,15 @@ public record Endpoints(
     List<IpAddress> unreadyPods,
     Optional<String> podNode,
     List<IpAddress> terminatingPods,
-    boolean selectsPodsWithoutPorts) {
+    boolean selectsPodsWithoutPorts,
+    Set<String> unreadyNodes,
+    Set<String> toleratedNodes) {
   public static final Endpoints NONE = new Endpoints(false, new TreeSet<>());
 
   public Endpoints {
     podCounts = Map.copyOf(podCounts);
+    unreadyNodes = Set.copyOf(unreadyNodes);
+    toleratedNodes = Set.copyOf(toleratedNodes);
     servingNodes = Collections.unmodifiableSortedSet(new TreeSet<>(servingNodes));
     // Use one set for both readyNodes and servingNodes if they are equal. They nearly always are,
     // so this saves memory.
@@ -66,7 +76,9 @@ public record Endpoints(
         List.of(),
         Optional.empty(),
         List.of(),
-        false);
+        false,
+        Set.of(),
+        Set.of());
   }
 
   /** Creates an instance in which each of the given nodes has exactly one endpoint. */
@@ -80,6 +92,42 @@ public record Endpoints(
    */
   public Endpoints(boolean anyServing, SortedSet<String> readyNodes) {
     this(anyServing, readyNodes, readyNodes);
+  }
+
+  /** Returns a copy in which the given nodes are tolerated too. */
+  public Endpoints tolerating(Set<String> nodes) {
+    return with(servingNodes, readyNodes, union(toleratedNodes, nodes));
+  }
+
+  /** Returns a copy in which those of the given nodes that are tolerated count as ready. */
+  public Endpoints forAnnouncers(Collection<String> announcers) {
+    if (Collections.disjoint(toleratedNodes, announcers)) {
+      return this;
+    }
+    List<String> tolerated = announcers.stream().filter(toleratedNodes::contains).toList();
+    return with(union(servingNodes, tolerated), union(readyNodes, tolerated), toleratedNodes);
+  }
+
+  private Endpoints with(
+      SortedSet<String> serving, SortedSet<String> ready, Set<String> tolerated) {
+    return new Endpoints(
+        anyServing,
+        serving,
+        ready,
+        podCounts,
+        readyPods,
+        unreadyPods,
+        podNode,
+        terminatingPods,
+        selectsPodsWithoutPorts,
+        unreadyNodes,
+        tolerated);
+  }
+
+  private static SortedSet<String> union(Collection<String> some, Collection<String> others) {
+    SortedSet<String> all = new TreeSet<>(some);
+    all.addAll(others);
+    return all;
   }
 
   /** Returns the state of each listed pod by its IP address. A dual-stack pod has two entries. */

@@ -19,8 +19,7 @@ import java.util.Set;
  *     kubelet has stopped reporting
  * @param failure the health check that the node fails, according to the speakers
  * @param links the interfaces that the node's speaker last reported, even if that speaker is gone
- * @param frozenRules present only while the node's service proxy is down or may be starting: the
- *     Service addresses for which the rules that it wrote last are still correct
+ * @param frozenRules present only while the node's service proxy is down
  * @param cordon present only while the Node is cordoned and its connections may survive a move of
  *     its addresses
  * @param drained whether the Node has the annotation {@link #DRAINED_ANNOTATION}
@@ -35,7 +34,7 @@ public record Node(
     boolean unschedulable,
     Optional<NodeFailure> failure,
     List<Link> links,
-    Optional<Set<IpAddress>> frozenRules,
+    Optional<FrozenRules> frozenRules,
     Optional<Cordon> cordon,
     boolean drained) {
 
@@ -185,12 +184,10 @@ public record Node(
 
   /**
    * Returns a copy with what the speakers report about the node: its failed health check, its
-   * interfaces and, while its kube-proxy is down, the Service addresses that it still forwards.
+   * interfaces and, while its kube-proxy is down, the state of its forwarding rules.
    */
   public Node observed(
-      Optional<NodeFailure> newFailure,
-      List<Link> newLinks,
-      Optional<Set<IpAddress>> newFrozenRules) {
+      Optional<NodeFailure> newFailure, List<Link> newLinks, Optional<FrozenRules> newFrozenRules) {
     return new Node(
         name,
         labels,

@@ -226,6 +226,8 @@ public final class LocalTraffic {
         all.unreadyPods(),
         all.podNode(),
         all.terminatingPods(),
-        all.selectsPodsWithoutPorts());
+        all.selectsPodsWithoutPorts(),
+        all.unreadyNodes(),
+        all.toleratedNodes());
   }
 }

@@ -1,10 +1,10 @@
 package io.herald.placement.history;
 
-import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.report.ServiceProxies;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.FrozenRules;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.NodeFailure;
 import java.util.Collection;
@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Adds what the speakers have observed about each node, such as its interfaces and failed health
@@ -31,7 +30,7 @@ public final class ObservedNodes {
 
   /**
    * Returns the snapshot in which each Node has its failed health check, its last known interfaces
-   * and, if its service proxy is down, the addresses that it still serves. A {@code
+   * and, if its service proxy is down, the state of its forwarding rules. A {@code
    * NetworkUnavailable} condition that has only just appeared is removed.
    *
    * @param reported the interfaces in the speakers' reports, by node
@@ -47,7 +46,7 @@ public final class ObservedNodes {
     links.putAll(reported);
     links.keySet().retainAll(snapshot.nodes().keySet());
     grace.retain(snapshot.nodes().keySet());
-    Map<String, Set<IpAddress>> frozen = proxies.update(snapshot, ServiceProxies.of(speakers), now);
+    Map<String, FrozenRules> frozen = proxies.update(snapshot, ServiceProxies.of(speakers), now);
     Map<String, Node> nodes = new HashMap<>(snapshot.nodes());
     nodes.replaceAll(
         (name, node) ->

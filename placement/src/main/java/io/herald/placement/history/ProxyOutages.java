@@ -1,144 +1,157 @@
 package io.herald.placement.history;
 
-import io.herald.model.net.Hashes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.report.ServiceProxies;
 import io.herald.model.snapshot.ClusterSnapshot;
-import io.herald.model.snapshot.Endpoints;
-import io.herald.model.snapshot.ReadyPods;
+import io.herald.model.snapshot.FrozenRules;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Tracks the nodes whose service proxy is down. Such a node goes on forwarding with the rules that
- * its proxy wrote last, so it serves an address only until one of that Service's pods stops being
- * ready. Not thread-safe; times are those of {@link System#nanoTime}.
+ * its proxy wrote last. They count as outdated for a Service once that Service or its endpoints
+ * have changed in any way. Not thread-safe; times are those of {@link System#nanoTime}.
  */
 final class ProxyOutages {
 
   /**
-   * How long the allocator may need to learn that a proxy has failed. A longer time would more
-   * often move an address for a change that the proxy had still seen.
+   * How long the allocator may need to learn that a proxy has failed. The proxy may have missed the
+   * changes of that time too.
    */
   static final Duration DETECTION_TIME = Duration.ofSeconds(8);
 
   /**
-   * How long a node may have outdated rules for an address before it no longer counts as serving
-   * it. A proxy that only restarts usually catches up within this time, and a move can cut
-   * connections.
+   * How long outdated rules still count as correct. A proxy that only restarts usually catches up
+   * within this time.
    */
   static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
-  private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+  /**
+   * How long rules may be outdated before their address moves at any cost. A proxy whose new image
+   * has to be pulled is usually back within this time.
+   */
+  static final Duration OUTDATED_TIMEOUT = Duration.ofSeconds(60);
 
   /** An address that a proxy forwards to a Service, which is identified by its UID. */
-  private record Rule(String service, IpAddress address) {}
-
-  private record Sample(long at, ClusterSnapshot snapshot) {}
+  private record Rule(ServiceKey service, String uid, IpAddress address) {}
 
   /**
    * One outage of a node's proxy. It outlasts a restart of the node's speaker, since that does not
    * update the proxy's rules.
    *
-   * @param synced the state of the cluster from before the proxy failed, or the allocator's first
-   *     one if it has started since
    * @param rules the rules that the node may have, because they existed when the outage was noticed
-   * @param outdatedSince the time since which each address has differed from {@code synced}
+   * @param outdatedSince the time since which the rules of each Service have counted as outdated
    */
-  private record Outage(
-      ClusterSnapshot synced, Set<Rule> rules, Map<IpAddress, Long> outdatedSince) {}
-
-  /** The snapshots of the last {@link #DETECTION_TIME} and one before it, the oldest first. */
-  private final List<Sample> samples = new ArrayList<>();
+  private record Outage(Set<Rule> rules, Map<ServiceKey, Long> outdatedSince) {}
 
   private final Map<String, Outage> outages = new HashMap<>();
 
-  /** Returns the nodes whose proxy is down, each with the addresses that it still serves. */
-  Map<String, Set<IpAddress>> update(ClusterSnapshot snapshot, ServiceProxies proxies, long now) {
-    sample(snapshot, now);
-    outages.keySet().retainAll(snapshot.nodes().keySet());
-    outages.keySet().removeAll(proxies.healthy());
-    Map<String, Set<IpAddress>> served = new HashMap<>();
-    for (String node : proxies.down().keySet()) {
-      Outage outage =
-          outages.computeIfAbsent(
-              node,
-              unused -> new Outage(samples.get(0).snapshot(), rules(snapshot), new HashMap<>()));
-      // The rules that a proxy has left for a deleted Service do not work for the next Service
-      // that gets its address.
-      outage.rules().retainAll(rules(snapshot));
-      served.put(node, served(node, outage, snapshot, now));
+  /** The time since which each node's proxy has not been known to be healthy. */
+  private final Map<String, Long> unconfirmedSince = new HashMap<>();
+
+  /** The time of each Service's last change. The first snapshot counts as a change of all. */
+  private final Map<ServiceKey, Long> changedAt = new HashMap<>();
+
+  private Optional<ClusterSnapshot> last = Optional.empty();
+
+  /** Returns the state of the rules on each node whose proxy is down. */
+  Map<String, FrozenRules> update(ClusterSnapshot snapshot, ServiceProxies proxies, long now) {
+    recordChanges(snapshot, now);
+    snapshot.nodes().keySet().forEach(node -> unconfirmedSince.putIfAbsent(node, now));
+    unconfirmedSince.keySet().retainAll(snapshot.nodes().keySet());
+    unconfirmedSince.keySet().removeAll(proxies.healthy());
+    outages.keySet().retainAll(unconfirmedSince.keySet());
+    if (proxies.healthy().isEmpty()) {
+      // The waits start again when the first proxy recovers. Otherwise its node would get all
+      // addresses, although the other proxies are about to recover too.
+      outages.values().forEach(outage -> outage.outdatedSince().clear());
     }
-    return served;
+
+    Map<String, FrozenRules> frozen = new HashMap<>();
+    unconfirmedSince.forEach(
+        (node, since) -> {
+          if (proxies.down().containsKey(node)) {
+            Set<Rule> rules = rules(snapshot);
+            Outage outage =
+                outages.computeIfAbsent(
+                    node, unused -> new Outage(new HashSet<>(rules), new HashMap<>()));
+            // The rules that a proxy has left for a deleted Service do not work for the next
+            // Service that gets its address.
+            outage.rules().retainAll(rules);
+            outage.outdatedSince().keySet().retainAll(snapshot.services().keySet());
+            frozen.put(node, judge(outage, rules, since - DETECTION_TIME.toNanos(), now));
+          }
+        });
+    return frozen;
   }
 
-  private void sample(ClusterSnapshot snapshot, long now) {
-    int last = samples.size() - 1;
-    if (last >= 0 && now - samples.get(last).at() < SAMPLE_INTERVAL.toNanos()) {
-      samples.set(last, new Sample(samples.get(last).at(), snapshot));
-    } else {
-      samples.add(new Sample(now, snapshot));
+  /** Sorts the rules of a proxy that has seen all changes before {@code syncedAt}. */
+  private FrozenRules judge(Outage outage, Set<Rule> wanted, long syncedAt, long now) {
+    Map<IpAddress, Long> outdatedFor = new HashMap<>();
+    for (Rule rule : wanted) {
+      if (changedAt.getOrDefault(rule.service(), now) - syncedAt >= 0) {
+        outage.outdatedSince().putIfAbsent(rule.service(), now);
+      }
+      outdatedFor.merge(
+          rule.address(),
+          now - outage.outdatedSince().getOrDefault(rule.service(), now),
+          Math::max);
     }
-    while (samples.size() > 1 && now - samples.get(1).at() >= DETECTION_TIME.toNanos()) {
-      samples.remove(0);
-    }
+
+    outdatedFor
+        .keySet()
+        .retainAll(outage.rules().stream().map(Rule::address).collect(Collectors.toSet()));
+
+    Set<IpAddress> current = new HashSet<>();
+    Set<IpAddress> doubtful = new HashSet<>();
+    outdatedFor.forEach(
+        (address, nanos) -> {
+          if (nanos < GRACE_PERIOD.toNanos()) {
+            current.add(address);
+          } else if (nanos < OUTDATED_TIMEOUT.toNanos()) {
+            doubtful.add(address);
+          }
+        });
+    return new FrozenRules(current, doubtful);
   }
 
-  private static Set<IpAddress> served(
-      String node, Outage outage, ClusterSnapshot snapshot, long now) {
-    Set<IpAddress> outdated =
-        snapshot.services().values().stream()
-            .filter(service -> isOutdated(node, service, outage.synced(), snapshot))
-            .flatMap(service -> addresses(service).stream())
-            .collect(Collectors.toSet());
-    outage.outdatedSince().keySet().retainAll(outdated);
-    outdated.forEach(address -> outage.outdatedSince().putIfAbsent(address, now));
-    return outage.rules().stream()
-        .map(Rule::address)
-        .filter(
-            address ->
-                now - outage.outdatedSince().getOrDefault(address, now) < GRACE_PERIOD.toNanos())
-        .collect(Collectors.toUnmodifiableSet());
+  private void recordChanges(ClusterSnapshot snapshot, long now) {
+    changedAt.keySet().retainAll(snapshot.services().keySet());
+    for (Service service : snapshot.services().values()) {
+      if (last.isEmpty() || hasChanged(service, last.get(), snapshot)) {
+        changedAt.put(service.key(), now);
+      }
+    }
+    last = Optional.of(snapshot);
   }
 
-  /**
-   * Returns whether the rules that a node wrote for {@code synced} fail some of the Service's
-   * clients. They do if they lead to a pod that is no longer ready, or to no pod although one is
-   * ready. A pod that has only been added gets no traffic from the node, which harms no client.
-   */
-  private static boolean isOutdated(
-      String node, Service service, ClusterSnapshot synced, ClusterSnapshot snapshot) {
-    Service old = synced.services().get(service.key());
-    if (old == null
-        || !old.uid().equals(service.uid())
-        || !addresses(old).containsAll(addresses(service))) {
-      return true;
-    }
-    Endpoints before = synced.endpointsOf(service.key());
-    Endpoints after = snapshot.endpointsOf(service.key());
-    if (before.equals(after)) {
-      return false;
-    }
-    Set<IpAddress> known = pods(node, old, before);
-    Set<IpAddress> ready = pods(node, old, after);
-    return !ready.isEmpty() && (known.isEmpty() || !ready.containsAll(known));
+  private static boolean hasChanged(
+      Service service, ClusterSnapshot before, ClusterSnapshot after) {
+    Service old = before.services().get(service.key());
+    return old == null
+        || (!old.equals(service) && !proxiedFields(old).equals(proxiedFields(service)))
+        || !before.endpointsOf(service.key()).equals(after.endpointsOf(service.key()));
   }
 
-  /** Returns the ready pods to which the node sends the Service's external traffic. */
-  private static Set<IpAddress> pods(String node, Service service, Endpoints endpoints) {
-    return endpoints.readyPods().stream()
-        .flatMap(ReadyPods::pods)
-        .filter(pod -> !service.localTrafficOnly() || pod.node() == Hashes.name(node))
-        .map(ReadyPods.Pod::address)
-        .collect(Collectors.toSet());
+  /** Returns the fields from which a proxy writes its rules. Target ports are in the endpoints. */
+  private static List<Object> proxiedFields(Service service) {
+    return List.of(
+        service.uid(),
+        addresses(service),
+        service.clusterIps(),
+        service.exposure(),
+        service.localTrafficOnly(),
+        service.clientAffinity(),
+        service.prefersSameNode());
   }
 
   private static List<IpAddress> addresses(Service service) {
@@ -148,7 +161,9 @@ final class ProxyOutages {
   private static Set<Rule> rules(ClusterSnapshot snapshot) {
     return snapshot.services().values().stream()
         .flatMap(
-            service -> addresses(service).stream().map(address -> new Rule(service.uid(), address)))
-        .collect(Collectors.toCollection(HashSet::new));
+            service ->
+                addresses(service).stream()
+                    .map(address -> new Rule(service.key(), service.uid(), address)))
+        .collect(Collectors.toSet());
   }
 }

@@ -10,6 +10,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
+import io.herald.model.report.ServiceProxies;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -69,6 +70,7 @@ final class Eligibility {
         new LiveNodes(
             speakers,
             health,
+            ServiceProxies.of(input.speakers()).starting(),
             new AddressHolders(snapshot.nodes(), input.speakers()),
             new UnreachedLinks(input.speakers()),
             input.previous(),
@@ -167,8 +169,8 @@ final class Eligibility {
    *       Readiness concerns only new connections, and open ones would stall once their clients'
    *       ARP entries expire. With policy Local, a former owner takes its place if only that one
    *       has such pods.
-   *   <li>Another node may announce the address if all pods are starting there. The address can
-   *       then move before the first client arrives.
+   *   <li>Another node may announce the address if the successors of lost pods are all starting
+   *       there. The address can then move before the first client arrives.
    * </ul>
    */
   private RankedNodes whileUnready(IpAddress address, List<AddressUser> users) {
@@ -176,11 +178,7 @@ final class Eligibility {
     if (before == null || before.lastOwner().isEmpty()) {
       return RankedNodes.NONE;
     }
-    Claim takeover = takeovers.get(address);
-    String owner =
-        takeover != null && takeover.epoch() > before.epoch()
-            ? takeover.node()
-            : before.lastOwner().get();
+    String owner = holder(before).orElseThrow();
     String node =
         Stream.concat(Stream.of(owner), before.formerOwners().stream())
             .filter(
@@ -206,6 +204,14 @@ final class Eligibility {
                     .filter(other -> !other.node().equals(node))
                     .stream())
             .toList());
+  }
+
+  /** Returns the node that has taken the address over, or else its last owner. */
+  private Optional<String> holder(Assignment before) {
+    return Optional.ofNullable(takeovers.get(before.address()))
+        .filter(takeover -> takeover.epoch() > before.epoch())
+        .map(Claim::node)
+        .or(before::lastOwner);
   }
 
   private boolean hasUnreadyPodsBehind(String node, Service service) {
@@ -303,15 +309,17 @@ final class Eligibility {
 
   private List<AddressUser> users(IpAddress address, SortedSet<ServiceKey> services) {
     Optional<AddressPool> pool = pools.covering(address);
+    List<String> holder =
+        input.previous().assignment(address).flatMap(this::holder).map(List::of).orElse(List.of());
     return services.stream()
         .map(snapshot.services()::get)
         .filter(Objects::nonNull)
-        .map(service -> user(service, pool))
+        .map(service -> user(service, pool, holder))
         .toList();
   }
 
-  private AddressUser user(Service service, Optional<AddressPool> pool) {
-    Endpoints endpoints = snapshot.endpointsOf(service.key());
+  private AddressUser user(Service service, Optional<AddressPool> pool, List<String> holder) {
+    Endpoints endpoints = snapshot.endpointsOf(service.key()).forAnnouncers(holder);
     List<SelectedNodes> matching =
         pool.map(this::covering).orElse(List.of()).stream()
             .filter(nodes -> service.isSelectedBy(nodes.advertisement().serviceSelectors()))

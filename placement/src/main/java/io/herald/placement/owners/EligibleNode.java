@@ -4,6 +4,7 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.snapshot.Cordon;
 import io.herald.model.snapshot.Node;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     NodeHealth#isNotReady}
  * @param cordoned whether the node has a {@link Cordon}. A cordon only breaks ties between nodes of
  *     equal rank, so that no address moves back when the node is uncordoned
- * @param frozenRules whether the node's service proxy is down, unless the node owns the address and
- *     its rules for it are still correct
+ * @param frozenRules whether the node's service proxy is down or starting, unless the node owns the
+ *     address and its rules for it are still correct
  * @param servableServices how many of the Services at the address the node can serve
  * @param terminatingServices how many of those Services have {@code externalTrafficPolicy: Local}
  *     and only terminating pods on the node
@@ -111,6 +112,21 @@ record EligibleNode(
         && availability == other.availability
         && frozenRules == other.frozenRules
         && terminatingServices == other.terminatingServices;
+  }
+
+  /**
+   * Returns whether this node ranks lower than {@code other} for a reason that justifies any harm.
+   * The suspicions {@code notReady} and {@code frozenRules} do not, and neither do the label {@code
+   * herald.io/retiring} or the preferences for nodes with pods.
+   */
+  boolean mustYieldTo(EligibleNode other) {
+    return Comparator.comparing(EligibleNode::hasBetterAlternative)
+            .thenComparing(node -> node.availability.isLeaving())
+            .thenComparing(node -> node.availability.isExcluded())
+            .thenComparingInt(EligibleNode::terminatingServices)
+            .thenComparing(EligibleNode::score, Comparator.reverseOrder())
+            .compare(this, other)
+        > 0;
   }
 
   EligibleNode withBetterAlternative(boolean exists) {

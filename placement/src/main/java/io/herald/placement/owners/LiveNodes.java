@@ -40,7 +40,7 @@ final class LiveNodes {
    *
    * @param subnets the nodes' subnets that contain the address
    * @param holders the nodes that have the address configured on an interface
-   * @param frozen the nodes that rank lower because their service proxy is down
+   * @param frozen the nodes that rank lower because their service proxy is down or starting
    * @param unreachedOwner the address's owner if the other nodes may never have reached it; see
    *     {@link UnreachedLinks}
    */
@@ -55,6 +55,7 @@ final class LiveNodes {
   private final SortedMap<String, Speaker> speakers;
   private final boolean honourExcludeStrictly;
   private final NodeHealth health;
+  private final Set<String> starting;
   private final AddressHolders holders;
   private final UnreachedLinks unreached;
   private final Plan previous;
@@ -64,6 +65,7 @@ final class LiveNodes {
   LiveNodes(
       SortedMap<String, Speaker> speakers,
       NodeHealth health,
+      Set<String> starting,
       AddressHolders holders,
       UnreachedLinks unreached,
       Plan previous,
@@ -72,6 +74,7 @@ final class LiveNodes {
     this.unreached = unreached;
     this.previous = previous;
     this.health = health;
+    this.starting = starting;
     this.speakers = speakers;
     this.honourExcludeStrictly = honourExcludeStrictly;
     subnets =
@@ -121,13 +124,17 @@ final class LiveNodes {
   }
 
   /**
-   * Returns the nodes that rank lower for the address because their service proxy is down. The
-   * address's owner is left out for as long as the rules that its proxy has written still work.
+   * Returns the nodes that rank lower for the address because their service proxy is down or
+   * starting. The address's last owner is left out for as long as the rules that its proxy has
+   * written count as correct.
    */
   private Set<String> frozenFor(IpAddress address) {
     Set<String> frozen = new HashSet<>(health.withFrozenRules());
-    ownerOf(address)
-        .filter(owner -> !health.withoutRulesFor(address).contains(owner))
+    frozen.addAll(starting);
+    previous
+        .assignment(address)
+        .flatMap(Assignment::lastOwner)
+        .filter(owner -> health.hasCurrentRules(owner, address))
         .ifPresent(frozen::remove);
     return frozen;
   }

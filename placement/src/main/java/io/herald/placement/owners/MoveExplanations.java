@@ -17,6 +17,8 @@ import java.util.function.UnaryOperator;
  * and the log show. An instance is valid for one run of {@link Placement}.
  */
 final class MoveExplanations {
+  static final String NO_ANSWER = "through which the Service does not answer";
+
   private final PlacementInput input;
   private final MoveGate gate;
   private final NodeHealth health;
@@ -86,6 +88,19 @@ final class MoveExplanations {
     if (address.retiring(owner).isPresent()) {
       return "stays on " + owner + ", which is retiring, for its existing clients";
     }
+    for (MoveReason reason : List.of(MoveReason.NO_ANSWER, MoveReason.OWNER_SUSPECTED)) {
+      List<Effect> harm = verdict.refused().get(reason);
+      if (harm != null) {
+        return "stays on %s, %s, because the node may still forward, and %s"
+            .formatted(
+                owner,
+                reason == MoveReason.NO_ANSWER
+                    ? NO_ANSWER
+                    : address.eligibleNodes().whyOutranked(owner, true),
+                harm.isEmpty() ? "no other node is known to work" : MoveEffects.describe(harm));
+      }
+    }
+
     for (MoveReason reason :
         List.of(MoveReason.REQUESTED, MoveReason.PODS_LOST, MoveReason.ALL_PODS_ELSEWHERE)) {
       List<Effect> harm = verdict.refused().get(reason);

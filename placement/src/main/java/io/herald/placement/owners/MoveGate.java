@@ -7,6 +7,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.owners.MoveEffects.Effect;
+import io.herald.placement.owners.MoveEffects.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -83,7 +84,9 @@ final class MoveGate {
       for (EligibleNode target : proposal.targets()) {
         if (owner.isEmpty() || reason.harm() == MoveReason.Harm.ANY) {
           passed.add(target);
-        } else if (isReachable(owner.get()) && isReachable(target.node()) && !target.failsCheck()) {
+        } else if (mayLeave(reason, owner.get())
+            && isReachable(target.node())
+            && !target.failsCheck()) {
           List<Effect> harm = unaccepted(reason, address, owner.get(), target);
           harms.add(harm);
           if (harm.isEmpty()) {
@@ -101,20 +104,29 @@ final class MoveGate {
     return new Verdict(Optional.empty(), refused);
   }
 
+  /** Returns whether a move may begin. Only a suspicion does not wait for the owner's speaker. */
+  private boolean mayLeave(MoveReason reason, String owner) {
+    return isReachable(owner) || reason.harm() == MoveReason.Harm.KEEPS_CONNECTIONS;
+  }
+
   private List<Effect> unaccepted(
       MoveReason reason, EvaluatedAddress address, String owner, EligibleNode target) {
-    boolean keepsTcp = !side(owner).rings().isEmpty();
     return effects(address, owner, target).stream()
         .filter(
             effect ->
-                reason.harm() == MoveReason.Harm.NONE
-                    || (keepsTcp && effect.kind() == MoveEffects.Kind.TCP))
+                switch (reason.harm()) {
+                  case ANY -> false;
+                  case UNAVOIDABLE -> effect.kind() == Kind.TCP && !side(owner).rings().isEmpty();
+                  case KEEPS_CONNECTIONS -> effect.kind() == Kind.TCP || effect.kind() == Kind.SCTP;
+                  case NONE -> true;
+                })
         .toList();
   }
 
   /**
    * Returns what the clients of an address notice if it moves from {@code owner} to {@code target}.
-   * They notice nothing while all its pods are starting, because it has no connections then.
+   * They notice nothing while the successors of lost pods are starting, because no connection works
+   * then.
    */
   List<Effect> effects(EvaluatedAddress address, String owner, EligibleNode target) {
     if (address.isUsedOnlyBy(withoutClients)) {

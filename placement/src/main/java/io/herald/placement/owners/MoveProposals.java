@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 final class MoveProposals {
   private final PlacementInput input;
   private final MoveGate gate;
+  private final NodeHealth health;
   private final MoveExplanations explanations;
   private final SiblingAddresses siblings;
   private final Map<IpAddress, Set<String>> nodesWithLocalPods = new HashMap<>();
@@ -34,6 +35,7 @@ final class MoveProposals {
       SiblingAddresses siblings) {
     this.input = input;
     this.gate = gate;
+    health = new NodeHealth(input.snapshot().nodes());
     this.explanations = explanations;
     this.siblings = siblings;
   }
@@ -64,10 +66,11 @@ final class MoveProposals {
               node -> explanations.chosen(address, node)));
     }
     String from = owner.get();
-    return noAnswer(address, from)
-        .or(() -> outranked(address, from))
-        .map(List::of)
-        .orElseGet(() -> optional(address, from));
+    List<Proposal> proposals = new ArrayList<>();
+    noAnswer(address, from).ifPresent(proposals::add);
+    proposals.addAll(
+        outranked(address, from).map(List::of).orElseGet(() -> optional(address, from)));
+    return proposals;
   }
 
   /** Returns the proposals to move an address away from a node that could also keep it. */
@@ -117,14 +120,25 @@ final class MoveProposals {
                     MoveReason.NO_ANSWER,
                     List.of(node),
                     true,
-                    MoveExplanations.from(owner, "through which the Service does not answer")));
+                    MoveExplanations.from(owner, MoveExplanations.NO_ANSWER)));
+  }
+
+  /** Returns whether a node may keep an address, at least while a move would cut connections. */
+  boolean mayKeep(EvaluatedAddress address, String node) {
+    return ranksHighEnough(address, node) || isOnlySuspected(address, node);
+  }
+
+  private boolean isOnlySuspected(EvaluatedAddress address, String node) {
+    return address
+        .eligibleNodes()
+        .isOnlySuspected(node, health.withoutRulesFor(address.address()).contains(node));
   }
 
   /**
-   * Returns whether a node may keep an address: it has the highest rank apart from the location of
-   * the pods, or its speaker is reachable while those of the highest rank are not, and may be dead.
+   * Returns whether a node has the highest rank apart from the location of the pods, or its speaker
+   * is reachable while those of the highest rank are not, and may be dead.
    */
-  boolean mayKeep(EvaluatedAddress address, String node) {
+  private boolean ranksHighEnough(EvaluatedAddress address, String node) {
     RankedNodes nodes = address.eligibleNodes();
     return nodes.bestExceptForPods(node).isPresent()
         || (gate.isReachable(node)
@@ -138,8 +152,19 @@ final class MoveProposals {
    * whose move must be harmless.
    */
   private Optional<Proposal> outranked(EvaluatedAddress address, String owner) {
-    if (mayKeep(address, owner) || address.retiring(owner).isPresent()) {
+    if (ranksHighEnough(address, owner) || address.retiring(owner).isPresent()) {
       return Optional.empty();
+    }
+
+    if (isOnlySuspected(address, owner)) {
+      List<EligibleNode> targets =
+          address.eligibleNodes().best().stream().filter(node -> !node.frozenRules()).toList();
+      return Optional.of(
+          new Proposal(
+              MoveReason.OWNER_SUSPECTED,
+              successors(address, targets),
+              true,
+              node -> explanations.chosen(address, node)));
     }
     boolean requested =
         gate.hasSpeaker(owner)
@@ -160,9 +185,9 @@ final class MoveProposals {
    *
    * <p>The owner can forward traffic to any pod, so the proposal normally waits until a node has
    * had its pods for {@code StablePods.STABILIZATION_TIMEOUT}. An address thus does not follow pods
-   * that restart, or the pods of a node that has just died. It does not wait if the pods are
-   * starting or were just replaced, or if the address is not announced. The new connections are
-   * then made through the new owner.
+   * that restart, or the pods of a node that has just died. It does not wait if the pods were just
+   * lost or replaced, or if the address is not announced. The new connections are then made through
+   * the new owner.
    */
   private Proposal towardsPods(EvaluatedAddress address, EligibleNode owner) {
     PodTimeline pods = input.pods();

@@ -10,7 +10,13 @@ enum MoveReason {
   /** The operator has asked for the move, with a command, an annotation, a label or a selector. */
   REQUESTED(Harm.ANY),
   /** The Service no longer answers the speakers' probes through the owner. */
-  NO_ANSWER(Harm.ANY),
+  NO_ANSWER(Harm.KEEPS_CONNECTIONS),
+
+  /**
+   * The owner's Node is not Ready, or the rules of its service proxy may be outdated. It may well
+   * still forward.
+   */
+  OWNER_SUSPECTED(Harm.KEEPS_CONNECTIONS),
   /**
    * The pods were lost with their node, and their successors are ready. Without the node rules,
    * only a move resets the connections that the owner still sends to the old pods.
@@ -31,6 +37,12 @@ enum MoveReason {
      * other harm is accepted.
      */
     UNAVOIDABLE,
+
+    /**
+     * The move is refused if it cuts TCP or SCTP connections, as an immediate takeover is. UDP
+     * flows and clients with session affinity may notice it.
+     */
+    KEEPS_CONNECTIONS,
     NONE
   }
 

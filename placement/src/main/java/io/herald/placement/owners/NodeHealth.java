@@ -2,6 +2,7 @@ package io.herald.placement.owners;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.FrozenRules;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.NodeFailure;
 import java.util.Collections;
@@ -21,17 +22,17 @@ import java.util.stream.Collectors;
  *       failing node is not eligible for addresses of that family, even if it has taken one over.
  *       It is never a standby. If no node passes, the owner stays as a last resort, and the
  *       Service's condition {@code Announced} becomes {@code False}.
- *   <li>A Node's condition {@code Ready} is {@code Unknown}. The node then ranks lower, which is
- *       the backstop for failures that no check detects.
- *   <li>A node's service proxy is down. The node keeps an address until its pods change, and ranks
- *       lower for all others.
+ *   <li>A Node's condition {@code Ready} is {@code Unknown}. The node then ranks lower on layer 2.
+ *       That is only a suspicion, because the node may still forward.
+ *   <li>A node's service proxy is down. The node keeps an address while its rules for it are
+ *       correct, and ranks lower for all others.
  * </ul>
  */
 public final class NodeHealth {
 
   private final Map<String, Node> nodes;
   private final boolean trustsReady;
-  private final Map<String, Set<IpAddress>> frozenRules = new HashMap<>();
+  private final Map<String, FrozenRules> frozenRules = new HashMap<>();
 
   public NodeHealth(Map<String, Node> nodes) {
     this.nodes = nodes;
@@ -71,13 +72,19 @@ public final class NodeHealth {
     return Collections.unmodifiableSet(frozenRules.keySet());
   }
 
+  /** Returns whether the node's rules for the address count as correct. */
+  boolean hasCurrentRules(String node, IpAddress address) {
+    FrozenRules rules = frozenRules.get(node);
+    return rules == null || rules.current().contains(address);
+  }
+
   /**
-   * Returns the nodes that have no correct rules for the address. Their service proxy went down
-   * before a Service got the address, or before that Service's pods changed.
+   * Returns the nodes that count as unable to forward the address. Their service proxy went down
+   * before a Service got the address, or their rules for it have been outdated for too long.
    */
   public Set<String> withoutRulesFor(IpAddress address) {
     return frozenRules.keySet().stream()
-        .filter(node -> !frozenRules.get(node).contains(address))
+        .filter(node -> !frozenRules.get(node).mayServe(address))
         .collect(Collectors.toSet());
   }
 

@@ -31,13 +31,13 @@ public final class NodeRank {
   /**
    * Returns the node's rank for advertising routes over BGP. The label {@code herald.io/retiring}
    * is ignored, because a BGP router cannot send only the existing clients to a node and the new
-   * ones elsewhere.
+   * ones elsewhere. So is the condition {@code Ready}: a node that is not Ready may still forward,
+   * and withdrawing its routes would cut its connections.
    */
-  public static NodeRank forBgp(Node node, NodeHealth health, PlacementSettings settings) {
+  public static NodeRank forBgp(Node node, PlacementSettings settings) {
     Availability availability = Availability.of(node, false, settings.ignoreExcludeLabel());
     return new NodeRank(
-        availability == Availability.RETIRING ? Availability.AVAILABLE : availability,
-        health.isNotReady(node.name()));
+        availability == Availability.RETIRING ? Availability.AVAILABLE : availability, false);
   }
 
   public boolean isExcluded() {

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
  *
  * <p>Other speakers answer ARP and NDP on behalf of such a node, so its addresses count as
  * announced. No standby takes over from a live node, so the plan itself must move an address that
- * the node should no longer have, for example because the Service's last pod there is gone or the
- * Node is not Ready. Such a node also gets an address that no node with a speaker may announce, as
- * when the only pod of a Service with the policy {@code Local} has moved there.
+ * the node should no longer have, for example because the Service's last pod there is gone. Such a
+ * node also gets an address that no node with a speaker may announce, as when the only pod of a
+ * Service with the policy {@code Local} has moved there.
  *
  * <p>An owner with the label {@code herald.io/retiring} leaves the address's new clients to its
  * first standby. That node remains the first standby while its speaker is down, because it already

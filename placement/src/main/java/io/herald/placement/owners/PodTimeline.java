@@ -11,8 +11,8 @@ import java.util.Set;
  * @param stableNodes for each address that waits to move to its Service's pods, the nodes that have
  *     had those pods for {@code StablePods.STABILIZATION_TIMEOUT}; see {@link
  *     PlacementResult#nodesWithLocalPods}
- * @param starting the Services that cannot have connections, because their old pods have ended and
- *     their new pods have never been ready
+ * @param starting the Services whose old pods were lost with their node, and whose new pods have
+ *     never been ready
  * @param replaced the Services whose ready pods have all just replaced other pods
  * @param lost the Services whose ready pods have all just replaced pods that were lost with their
  *     node

@@ -130,6 +130,24 @@ final class RankedNodes {
     return best(node).or(() -> lackingPods(node));
   }
 
+  /**
+   * Returns whether the named node ranks lower only because it is under suspicion: its Node is not
+   * Ready, or its service proxy is down or starting.
+   *
+   * @param withoutRules whether the node is known to lack working rules, which is no mere suspicion
+   */
+  boolean isOnlySuspected(String node, boolean withoutRules) {
+    return find(node)
+        .filter(
+            eligible -> {
+              EligibleNode first = all.get(0);
+              boolean frozen = eligible.frozenRules() && !first.frozenRules();
+              boolean notReady = eligible.notReady() && !first.notReady();
+              return (frozen ? !withoutRules : notReady) && !eligible.mustYieldTo(first);
+            })
+        .isPresent();
+  }
+
   /** Returns the named node if it may announce the address. */
   Optional<EligibleNode> find(String node) {
     return best(node)
@@ -201,10 +219,10 @@ final class RankedNodes {
       return "which is excluded by herald drain or by its label";
     }
     if (eligible.frozenRules() && !all.get(0).frozenRules()) {
-      return "whose kube-proxy or Cilium agent is down, so that it does not know the present pods";
+      return "whose kube-proxy or Cilium agent is down, so that its rules may be outdated";
     }
     if (eligible.terminatingServices() > 0) {
-      return "whose pods are terminating, or lack some of the ports";
+      return "whose pods are terminating";
     }
     if (lackingPods(node).isEmpty()) {
       return "which the L2Advertisements prefer less";

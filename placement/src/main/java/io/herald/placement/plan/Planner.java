@@ -48,7 +48,6 @@ public final class Planner {
 
   private final PlacementSettings settings;
   private final Cordons cordons = new Cordons();
-  private final StartingCilium startingCilium = new StartingCilium();
   private final StablePods stablePods = new StablePods();
   private final PodChanges podChanges = new PodChanges();
   private final UnservedAddresses unserved = new UnservedAddresses();
@@ -135,7 +134,7 @@ public final class Planner {
     Set<String> reported =
         speakers.live().stream().map(SpeakerReport::node).collect(Collectors.toSet());
     return new PlacementInput(
-        startingCilium.addTo(snapshot, speakers, plan, nanos),
+        snapshot,
         now.addresses(),
         speakers.live(),
         plan,

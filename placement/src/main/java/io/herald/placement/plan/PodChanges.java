@@ -9,16 +9,17 @@ import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.owners.PodTimeline;
+import io.herald.placement.plan.NodeLosses.Outage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares the Services' endpoints from one allocation pass to the next, to find out which pods can
@@ -47,12 +48,6 @@ final class PodChanges {
   static final Duration NEW_AFTER_FAILURE_FOR = Duration.ofMinutes(2);
 
   /**
-   * How long a node counts as failed after it was last down, because the EndpointSlices show the
-   * loss of its pods only after its kubelet has restarted.
-   */
-  static final Duration FAILED_FOR = Duration.ofMinutes(5);
-
-  /**
    * The pods of a Service with more endpoints than this are not tracked, to bound the memory. It
    * counts as having connections from then on.
    */
@@ -67,10 +62,10 @@ final class PodChanges {
     final Map<IpAddress, Long> readyAt = new HashMap<>();
 
     /**
-     * The nodes of the Service's pods, recorded if all of them had failed when a pod vanished or
-     * was evicted.
+     * The outages of the nodes of the Service's pods, recorded if all of them had one when a pod
+     * vanished or was evicted.
      */
-    final Set<String> failedNodes = new HashSet<>();
+    final Map<String, Outage> failedNodes = new HashMap<>();
 
     /** The number of pods that had started when the Service was last stable. */
     int replicas;
@@ -90,9 +85,7 @@ final class PodChanges {
   /** The Services that a pod has left without ending. */
   private final Set<ServiceKey> withUnlistedPods = new HashSet<>();
 
-  /** The time at which each failed node was last down. */
-  private final Map<String, Long> downAt = new HashMap<>();
-
+  private final NodeLosses outages = new NodeLosses();
   private Optional<ClusterSnapshot> last = Optional.empty();
 
   /** Records the changes since the last input. {@code plan} is the current plan. */
@@ -101,8 +94,7 @@ final class PodChanges {
     ClusterSnapshot previous = last.orElse(snapshot);
     last = Optional.of(snapshot);
     long now = input.nanos();
-    input.speakers().failedNodes().forEach(node -> downAt.put(node, now));
-    downAt.values().removeIf(at -> now - at >= FAILED_FOR.toNanos());
+    outages.update(input.speakers(), snapshot.nodes().keySet(), now);
     unreadySince.keySet().removeIf(service -> !snapshot.endpointsOf(service).isUnready());
     for (ServiceKey service : input.addresses().keySet()) {
       Endpoints after = snapshot.endpointsOf(service);
@@ -144,7 +136,12 @@ final class PodChanges {
       boolean recovered =
           rollout.readyAt.values().stream()
               .anyMatch(at -> now - at >= NEW_AFTER_FAILURE_FOR.toNanos());
-      rollout.failedNodes.removeIf(node -> recovered || !downAt.containsKey(node));
+      if (recovered
+          || !rollout.failedNodes.entrySet().stream()
+              .allMatch(
+                  failed -> outages.of(failed.getKey()).equals(Optional.of(failed.getValue())))) {
+        rollout.failedNodes.clear();
+      }
     }
     // Forget a replacement once the addresses are on the pods' node. If that node failed next, the
     // remembered replacement would move them from its standby back to the failed node.
@@ -189,13 +186,20 @@ final class PodChanges {
                             && !rollout.starting.contains(pod)
                             && !before.terminatingPods().contains(pod));
     Set<String> nodes = before.nodes();
-    boolean allFailed = !nodes.isEmpty() && downAt.keySet().containsAll(nodes);
+    Map<String, Outage> failed = new HashMap<>();
+    nodes.forEach(node -> outages.of(node).ifPresent(outage -> failed.put(node, outage)));
+    boolean allFailed = !nodes.isEmpty() && failed.size() == nodes.size();
     // Kubernetes evicts the pods of a node that stays down, but they cannot close their
     // connections.
+    // A pod that became ready during the outage runs, and only its node's speaker is missing.
     boolean evicted =
-        !after.terminatingPods().isEmpty() && nodes.stream().allMatch(node -> isDown(node, now));
+        !after.terminatingPods().isEmpty()
+            && failed.values().stream().allMatch(Outage::isSilent)
+            && after.terminatingPods().stream()
+                .flatMap(pod -> Stream.ofNullable(rollout.readyAt.get(pod)))
+                .allMatch(at -> failed.values().stream().allMatch(outage -> outage.beganAfter(at)));
     if (allFailed && (vanished || evicted)) {
-      rollout.failedNodes.addAll(nodes);
+      rollout.failedNodes.putAll(failed);
     } else if (vanished) {
       withUnlistedPods.add(service);
     } else if (!before.terminatingPods().containsAll(after.terminatingPods())) {
@@ -221,11 +225,11 @@ final class PodChanges {
   PodTimeline timeline(Map<IpAddress, Set<String>> stableNodes, long now) {
     return new PodTimeline(
         stableNodes,
-        changedServices(service -> isStarting(service, now)),
+        changedServices(this::isStarting),
         changedServices(service -> isReplaced(service, NEW_FOR, now)),
         changedServices(
             service ->
-                isLost(service, now)
+                isLost(service)
                     && hasOnlyStartingUnreadyPods(service)
                     && isReplaced(service, NEW_AFTER_FAILURE_FOR, now)),
         Set.copyOf(selectorChangedAt.keySet()),
@@ -249,29 +253,27 @@ final class PodChanges {
             .allMatch(at -> at != null && now - at < within.toNanos());
   }
 
-  /** Returns whether the Service's old pods have ended, and its new ones have never been ready. */
-  private boolean isStarting(ServiceKey service, long now) {
+  /** Returns whether the Service's old pods were lost, and its new ones have never been ready. */
+  private boolean isStarting(ServiceKey service) {
     return endpoints(service).isUnready()
         && hasOnlyStartingUnreadyPods(service)
         && !withUnlistedPods.contains(service)
-        && (rollouts.get(service).failedNodes.isEmpty() || isLost(service, now));
+        && isLost(service);
   }
 
   /**
-   * Returns whether the Service's old pods were lost with their node. Either the new pods run on
-   * that node, as after a reboot, or it is still down. If it is back and the new pods are
-   * elsewhere, or if the selector has changed, the old ones may have survived a brief failure.
+   * Returns whether the Service's old pods were lost with their nodes. Each of those is still down,
+   * or it has rebooted and the new pods run on one of them. If the new pods are elsewhere after a
+   * reboot, or if the selector has changed, the old ones may have started again and been
+   * relabelled.
    */
-  private boolean isLost(ServiceKey service, long now) {
-    Set<String> failed = rollouts.get(service).failedNodes;
+  private boolean isLost(ServiceKey service) {
+    Map<String, Outage> failed = rollouts.get(service).failedNodes;
+    boolean inPlace = endpoints(service).podNode().filter(failed::containsKey).isPresent();
     return !failed.isEmpty()
         && !selectorChangedAt.containsKey(service)
-        && (endpoints(service).podNode().filter(failed::contains).isPresent()
-            || failed.stream().allMatch(node -> isDown(node, now)));
-  }
-
-  private boolean isDown(String node, long now) {
-    return Objects.equals(downAt.get(node), now);
+        && failed.values().stream()
+            .allMatch(outage -> outage.isDown() || (inPlace && outage.endedInReboot()));
   }
 
   private boolean hasOnlyStartingUnreadyPods(ServiceKey service) {

@@ -142,7 +142,10 @@ final class AnnouncingNodes {
     IpFamily family = address.family();
     Set<String> holding = holders.of(address);
     List<String> names = matching.stream().map(BgpAdvertisement::name).toList();
-    Optional<Pods> local = endpoints.map(all -> new Pods(all.servingNodes(), all.readyNodes()));
+    Optional<Pods> local =
+        endpoints
+            .map(all -> all.forAnnouncers(all.toleratedNodes()))
+            .map(all -> new Pods(all.servingNodes(), all.readyNodes()));
     Candidates all =
         candidates.computeIfAbsent(
             new CacheKey(names, family, holding, Optional.empty(), Set.of()),
@@ -345,8 +348,7 @@ final class AnnouncingNodes {
   }
 
   private NodeRank nodeRank(String node) {
-    return nodeRanks.computeIfAbsent(
-        node, name -> NodeRank.forBgp(nodes.get(name), health, settings));
+    return nodeRanks.computeIfAbsent(node, name -> NodeRank.forBgp(nodes.get(name), settings));
   }
 
   private boolean isExcluded(String node) {

@@ -87,7 +87,9 @@ class NodeRulesAddressTableTest {
             List.of(),
             Optional.empty(),
             List.of(),
-            false));
+            false,
+            Set.of(),
+            Set.of()));
     planned.add(
         new Assignment(
             address,
@@ -149,7 +151,9 @@ class NodeRulesAddressTableTest {
                 pods,
                 Optional.empty(),
                 pods,
-                false));
+                false,
+                Set.of(),
+                Set.of()));
 
     var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
     var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));

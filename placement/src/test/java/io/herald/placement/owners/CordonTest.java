@@ -208,7 +208,9 @@ class CordonTest {
             Collections.nCopies(unready, IpAddress.parse("10.0.0.9")),
             Optional.empty(),
             List.of(),
-            false));
+            false,
+            Set.of(),
+            Set.of()));
     announce(web);
     var checks =
         new CheckReport(

@@ -33,7 +33,7 @@ class OnePodTest {
   private static final String VIP = "192.168.1.210";
   private static final IpAddress ADDRESS = IpAddress.parse(VIP);
 
-  private final Site site = Site.with("a", "b", "c");
+  private final Site site = Site.with("a", "b", "c").boots("a", 1);
   private final Planner planner = site.planner(false);
 
   private void pods(String service, String pods) {
@@ -75,7 +75,9 @@ class OnePodTest {
             unready,
             notTerminating.stream().findFirst().filter(node -> notTerminating.size() == 1),
             terminating,
-            false));
+            false,
+            Set.of(),
+            Set.of()));
   }
 
   private static ServiceKey key(String service) {
@@ -125,14 +127,15 @@ class OnePodTest {
     "no-rules, the old pod ends at once, 0:a1:a 60:a1+b1?:a 62:a1!+b1:a 62:b1:a 200:b1:a",
     "udp,      the old pod ends late, 0:a1:a 60:a1+b1:a 62:a1!+b1:a 92:b1:a 200:b1:a",
     "no-rules, the old pod ends late, 0:a1:a 60:a1+b1:a 62:a1!+b1:a 92:b1:a 200:b1:a",
-    "udp,      Recreate,          0:a1:a 60:a1!:a 62::nobody 63:b1?:b 65:b1:b",
-    "no-rules, Recreate,          0:a1:a 60:a1!:a 62::nobody 63:b1?:b 65:b1:b",
+    "tcp,      Recreate,          0:a1:a 60:a1!:a 62::nobody 63:b1?:nobody 65:b1:b",
+    "udp,      Recreate,          0:a1:a 60:a1!:a 62::nobody 63:b1?:nobody 65:b1:a",
+    "no-rules, Recreate,          0:a1:a 60:a1!:a 62::nobody 63:b1?:nobody 65:b1:a",
     "no-rules, Recreate on the same node, 0:a1:a 60:a1!:a 62::nobody 63:a2?:nobody 65:a2:a",
     "no-rules, the new pod is first seen ready, 0:a1:a 60:a1!:a 62::nobody 65:b1:a 200:b1:a",
     "tcp,      the new pod is first seen ready, 0:a1:a 60:a1!:a 62::nobody 65:b1:b",
     "no-rules, two replicas are recreated, 0:c1:c 1:b1+c1:c 60:b1!+c1!:c 62::nobody 65:a2+b2:c",
-    "udp,      the new pod starts slowly, 0:a1:a 60:a1!+b1?:a 62:b1?:b 300:b1:b",
-    "udp,      the new pod never starts, 0:a1:a 60:a1!+b1?:a 62:b1?:b 362:b1?:nobody 400:b1?:nobody",
+    "udp,      the new pod starts slowly, 0:a1:a 60:a1!+b1?:a 62:b1?:a 300:b1:a",
+    "udp,      the new pod never starts, 0:a1:a 60:a1!+b1?:a 62:b1?:a 362:b1?:nobody 400:b1?:nobody",
     "no-rules, the new pod was ready before, 0:a1:a 60:a1!+b1:a 61:a1!+b1?:a 62:b1?:a 70:b1:a",
     "no-rules, the old pod is only unready, 0:a1:a 60:a1?+b1?:a 100:a1?+b1?:a",
     "no-rules, the old pod is relabelled, 0:a1:a 60:b1?:a 70:b1:a",
@@ -205,7 +208,7 @@ class OnePodTest {
     play("35:a2:c");
     site.claims.clear();
 
-    site.node("a");
+    site.boots("a", 2);
     assertThat(ownerAt(55, "a2")).isEqualTo(withSpeaker);
     useNodeRules();
     assertThat(ownerAt(60, "a2")).isEqualTo(withRules);
@@ -214,27 +217,43 @@ class OnePodTest {
   /** Node a has the pod and is down for a minute, so that c takes the address over. */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "the pod starts again,                   1:a1?:c,  61:a2?:a 70:a2:a",
-    "it is ready at once,                    1:a1?:c,  61:a2:a",
-    "it was evicted meanwhile,               1:a1!:c,  61::nobody 62:a2:a",
-    "it has survived,                        1:a1?:c,  61:a1:c 200:a1:c",
-    "it has survived and is updated,         1:a1?:c,  61:a1:c 70:a1!+a2:c 72:a2:c",
-    "it has survived and is relabelled,      1:a1?:c,  61:a1:c 70:b1:c",
-    "the same while the new pod starts,      1:a1?:c,  61:a1:c 70:b1?:c 80:b1:c",
-    "its successor is updated,               1:a1?:c 50:b1+c1:c, 61:b1+c1:c 70:b1!+c1!+a2+a3:c 75:a2+a3:c",
-    "it is relabelled long afterwards,       1:a1?:c,  61:a1:c 400:a1:c 401:a2:c",
-    "another node gets it while a is down,   1:a1?:c 50:b1:b, 61:b1:b",
+    "the pod starts again,                   2, 1:a1?:c,  61:a2?:a 70:a2:a",
+    "it is ready at once,                    2, 1:a1?:c,  61:a2:a",
+    "it was evicted meanwhile,               2, 1:a1!:c,  61::nobody 62:a2:a",
+    "it has kept its address,                2, 1:a1?:c,  61:a1:c 200:a1:c",
+    "the same and it is updated,             2, 1:a1?:c,  61:a1:c 70:a1!+a2:c 72:a2:c",
+    "the same and it is relabelled,          2, 1:a1?:c,  61:a1:c 70:b1:c",
+    "the same while the new pod starts,      2, 1:a1?:c,  61:a1:c 70:b1?:c 80:b1:c",
+    "it has survived and is relabelled,      1, 1:a1?:c,  61:a1:c 70:a2:c",
+    "it has survived its eviction,           1, 1:a1!:c,  61:a1!+a2:c 62:a2:c",
+    "its successor is updated,               2, 1:a1?:c 50:b1+c1:c, 61:b1+c1:c 70:b1!+c1!+a2+a3:c 75:a2+a3:c",
+    "it is relabelled long afterwards,       2, 1:a1?:c,  61:a1:c 400:a1:c 401:a2:c",
+    "another node gets it while a is down,   2, 1:a1?:c 50:b1:b, 61:b1:b",
+    "the same while a is briefly silent,     1, 1:a1!:c 3:a1!+b1:c, 4:b1:c 60:b1:c",
   })
   void afterAFailureWithoutTheRules_addressFollows_onlyIfThePodWasLost(
-      String what, String down, String back) {
+      String what, long boot, String down, String back) {
     create("no-rules");
     play("0:a1:a");
     site.dies("a").claim(VIP, "c", 2).deadNodes.add("a");
     play(down);
     site.claims.clear();
-    site.node("a").deadNodes.clear();
+    site.boots("a", boot).deadNodes.clear();
 
     play(back);
+  }
+
+  @Test
+  void successorIsUpdatedBeforeTheSpeakerReturns_addressStays() {
+    create("no-rules");
+    play("0:a1:a");
+    site.dies("a").claim(VIP, "c", 2).missing.add("a");
+    play("1:a1?:c 30:a2:c 35:a2!:c 36::nobody");
+
+    site.claims.clear();
+    site.boots("a", 2).missing.clear();
+
+    play("40::nobody 42:a3:c");
   }
 
   @Test

@@ -546,7 +546,7 @@ class PlacementTest {
     "dead, which has no live speaker",
     "powered off, whose Node is not Ready",
     "no pod, which may not announce it any more",
-    "terminating, 'whose pods are terminating, or lack some of the ports'",
+    "terminating, whose pods are terminating",
     "less preferred, which the L2Advertisements prefer less"
   })
   void move_isExplainedByTheStateOfTheFormerOwner(String state, String reason) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.snapshot.Node;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,7 +105,7 @@ class RetiringNodeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void retiringNode_thatMayBeUnableToServe_losesTheAddress(boolean notReady) {
+  void retiringNode_losesTheAddress_ifItCannotServe_butNotOnASuspicion(boolean notReady) {
     site.label("a", Node.RETIRING_LABEL);
     if (notReady) {
       site.nodes.computeIfPresent("a", (name, node) -> node.withReadyUnknown(true));
@@ -112,6 +113,6 @@ class RetiringNodeTest {
       site.speaker("a", Site.link("eth0", 2, "10.9.0.2/24"));
     }
 
-    assertThat(site.place().owner(VIP)).isIn("b", "c");
+    assertThat(site.place().owner(VIP)).isIn(notReady ? List.of("a") : List.of("b", "c"));
   }
 }

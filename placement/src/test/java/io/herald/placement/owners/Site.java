@@ -147,6 +147,12 @@ final class Site {
     return this;
   }
 
+  /** Starts the speaker of a node that has booted for the given time. */
+  Site boots(String name, long boot) {
+    node(name).speakers.computeIfPresent(name, (same, report) -> report.withBoot(boot));
+    return this;
+  }
+
   Site leavingSpeaker(String name) {
     SpeakerReport old = Optional.ofNullable(speakers.get(name)).orElseThrow();
     speakers.put(name, new SpeakerReport(name, old.memberId(), old.links(), true));
@@ -266,7 +272,7 @@ final class Site {
         List.of(new LabelSelector.Requirement(label, LabelSelector.Operator.EXISTS, Set.of())));
   }
 
-  private ClusterSnapshot snapshot() {
+  ClusterSnapshot snapshot() {
     Optional<Configuration> configuration =
         Optional.of(new Configuration(pools, advertisements, BgpConfiguration.NONE));
     return new ClusterSnapshot(

@@ -16,8 +16,12 @@ import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CiliumReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.FrozenRules;
+import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ReadyPods;
+import io.herald.model.snapshot.ServicePort;
 import io.herald.model.testing.ServiceBuilder;
 import io.herald.placement.history.ObservedNodes;
 import java.time.Duration;
@@ -42,11 +46,12 @@ class UnhealthyNodesTest {
   private static final NodeFailure FAILURE = NodeFailure.of(NodeFailure.Check.FORWARDING);
 
   private final Site site = Site.with("a", "b", "c");
-  private final ObservedNodes observed = new ObservedNodes();
+  private ObservedNodes observed = new ObservedNodes();
   private final Map<String, NodeFailure> failures = new HashMap<>();
   private final Set<String> missingSpeakers = new HashSet<>();
   private final List<SpeakerReport> away = new ArrayList<>();
   private long now;
+  private boolean nodeRules = true;
 
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -200,42 +205,104 @@ class UnhealthyNodesTest {
     assertThat(site.owner("192.168.1.211")).isEqualTo(ownerOfNew);
   }
 
+  @ParameterizedTest(name = "{0}, {1}, node rules: {2}")
+  @CsvSource({
+    "not Ready, TCP,  true,  b took over from a",
+    "not Ready, TCP,  false, 'stays on a, whose Node is not Ready, because the node may still forward, and moving cuts'",
+    "not Ready, UDP,  false, b took over from a",
+    "not Ready, SCTP, true,  'stays on a, whose Node is not Ready, because the node may still forward, and SCTP'",
+    "no answer, TCP,  true,  b took over from a",
+    "no answer, TCP,  false, 'stays on a, through which the Service does not answer, because'",
+    "no answer, UDP,  false, b took over from a",
+  })
+  void suspicion_movesAnAddress_onlyIfNoConnectionIsCut(
+      String suspicion, String protocol, boolean rules, String explanation) {
+    nodeRules = rules;
+    given("abc", null, suspicion.equals("not Ready") ? "a" : null, "live", null);
+    site.service(ServiceBuilder.service("s").exposure(port(protocol, 53)), VIP);
+    if (suspicion.equals("no answer")) {
+      site.servedElsewhere("a", Map.of(IpAddress.parse(VIP), "b"));
+    }
+    place();
+
+    assertThat(site.explanation(VIP)).startsWith(explanation);
+  }
+
+  @Test
+  void suspectedOwner_stillLosesItsAddress_ifTheOperatorAsks() {
+    nodeRules = false;
+    given("abc", null, "a", "live", null);
+    site.nodes.computeIfPresent("a", (name, node) -> node.withLabel(Node.EXCLUDE_LABEL));
+    site.servedElsewhere("a", Map.of(IpAddress.parse(VIP), "b"));
+    place();
+
+    assertThat(site.owner(VIP)).isEqualTo("b");
+  }
+
+  @Test
+  void takeoverByASuspectedNode_isNotUndone() {
+    nodeRules = false;
+    given("abc", null, "b", "live", "b");
+    place();
+    place();
+
+    assertThat(site.owner(VIP)).isEqualTo("b");
+  }
+
   /**
-   * Each word is one step of five seconds. It has the state of the proxy on the owner, + or -, and
-   * the ready pods. A pod is named after its node, and runs on "c" if it has a digit for a name.
+   * Each word is one step of five seconds, and "*3" repeats it. It begins with + if all proxies are
+   * healthy, - if the owner's is down, and = if all are. The ready pods follow, or "p" for a
+   * changed port. The first step has lasted for a while, unless its proxy is down.
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "the pods stay,                         false, +ab -ab -ab -ab -ab,         a",
-    "a pod is added,                        false, +ab -ab -ab1 -ab1 -ab1,      a",
-    "a pod is replaced,                     false, +ab -ab -a1 -a1,             b",
-    "it was replaced before we noticed,     false, +ab +ab +ab +a1 -a1 -a1,     b",
-    "it was replaced long before,           false, +ab +a1 +a1 +a1 -a1 -a1 -a1, a",
-    "the proxy is back in time,             false, +ab -ab -a1 +a1 +a1,         a",
-    "the pod is back in time,               false, +ab -ab -a -ab -ab,          a",
-    "the first pod becomes ready,           false, + - -a -a,                   b",
-    "another node's pod is replaced: Local, true,  +ab -ab -a1 -a1 -a1,         a"
+    "nothing changes,                   true,  +12 -12*20,            a",
+    "a pod is added,                    true,  +12 -12 -123*2,        b",
+    "a pod is replaced,                 true,  +12 -12 -13*2,         b",
+    "a pod comes and goes,              true,  +12 -123 -12,          b",
+    "the port changes,                  true,  +12 -12 -12p*2,        b",
+    "it changed before we noticed,      true,  +12 +13 -13*2,         b",
+    "it changed long before,            true,  +12 +13*2 -13*20,      a",
+    "the proxy is back in time,         true,  +12 -12 -13 +13*2,     a",
+    "it changed while all were down,    true,  +12 =12 =13*5 -13*2,   b",
+    "the others recover a moment early, false, +12 -13 =13*20 -13*3,  a",
+    "the allocator has no history,      true,  -12*2,                 b",
+    "the proxy restarts slowly,         false, +12 -12 -123*12 +123,  a",
+    "the proxy stays down,              false, +12 -12 -123*13,       b",
   })
   void ownerWhoseProxyIsDown_losesTheAddress_whenItsRulesAreOutdated(
-      String name, boolean local, String steps, String owner) {
+      String name, boolean rules, String steps, String owner) {
     for (boolean cilium : List.of(false, true)) {
+      // The node rules keep no connections with Cilium, so its harmless moves are those of UDP.
+      String protocol = cilium && rules ? "UDP" : "TCP";
+      nodeRules = rules;
+      observed = new ObservedNodes();
       given("abc", null, null, "live", null);
-      var builder = ServiceBuilder.service("s").ingress(VIP);
-      site.service(local ? builder.local() : builder, VIP);
-      now += Duration.ofMinutes(1).toNanos();
 
-      for (String step : (steps.split(" ", -1)[0] + " ").repeat(3).concat(steps).split(" ", -1)) {
+      for (String step : steps.replaceFirst("^\\+12", "+12*4").split(" ", -1)) {
+        String[] parts = (step + "*1").split("\\*", -1);
         site.speakers.replaceAll(
             (node, report) ->
                 report.withChecks(
-                    Optional.empty(), proxy(cilium, !node.equals("a") || step.startsWith("+"))));
-        site.endpoints.put(builder.build().key(), pods(step.substring(1)));
-        now += Duration.ofSeconds(5).toNanos();
-        place();
+                    Optional.empty(),
+                    proxy(
+                        cilium,
+                        step.startsWith("+") || (step.startsWith("-") && !node.equals("a")))));
+        var builder = ServiceBuilder.service("s").ingress(VIP);
+        site.service(builder.exposure(port(protocol, step.contains("p") ? 81 : 80)), VIP);
+        site.endpoints.put(builder.build().key(), pods(parts[0].replaceAll("\\D", "")));
+        for (int i = Integer.parseInt(parts[1]); i > 0; i--) {
+          now += Duration.ofSeconds(5).toNanos();
+          place();
+        }
       }
 
       assertThat(site.owner(VIP)).as("with Cilium: %s", cilium).isEqualTo(owner);
     }
+  }
+
+  private static Exposure port(String protocol, int number) {
+    return new Exposure(Map.of(1L, new ServicePort(protocol, number)), false, List.of());
   }
 
   private static CheckReport proxy(boolean cilium, boolean healthy) {
@@ -256,10 +323,7 @@ class UnhealthyNodesTest {
         names
             .chars()
             .mapToObj(
-                name ->
-                    new ReadyPods.Pod(
-                        IpAddress.parse("10.0.0." + name),
-                        Hashes.name(Character.isDigit(name) ? "c" : Character.toString(name))))
+                name -> new ReadyPods.Pod(IpAddress.parse("10.0.0." + name), Hashes.name("c")))
             .toList();
     var nodes = new TreeSet<>(List.of("a", "b", "c"));
     return new Endpoints(
@@ -271,7 +335,9 @@ class UnhealthyNodesTest {
         List.of(),
         Optional.empty(),
         List.of(),
-        false);
+        false,
+        Set.of(),
+        Set.of());
   }
 
   @Test
@@ -285,14 +351,15 @@ class UnhealthyNodesTest {
         });
     site.service(ServiceBuilder.service("old").ingress(VIP), VIP);
     place();
-    assertThat(site.nodes.get("a").frozenRules()).contains(Set.of(IpAddress.parse(VIP)));
+    assertThat(site.nodes.get("a").frozenRules())
+        .contains(new FrozenRules(Set.of(IpAddress.parse(VIP)), Set.of()));
 
     site.services.clear();
     site.held.clear();
     site.service(ServiceBuilder.service("new").ingress(VIP), VIP);
     place();
 
-    assertThat(site.nodes.get("a").frozenRules()).contains(Set.of());
+    assertThat(site.nodes.get("a").frozenRules()).contains(new FrozenRules(Set.of(), Set.of()));
   }
 
   @ParameterizedTest
@@ -318,6 +385,9 @@ class UnhealthyNodesTest {
       String speaker,
       @Nullable String claim) {
     site.servingOn("s", names(pods)).service(ServiceBuilder.service("s").local().ingress(VIP), VIP);
+    if (nodeRules) {
+      site.ring("a", "b", "c").ring("b", "c", "a").ring("c", "a", "b");
+    }
     List<Candidate> candidates =
         Stream.of("a", "b", "c")
             .map(node -> new Candidate(node, LinkSelection.of(List.of("eth0"))))

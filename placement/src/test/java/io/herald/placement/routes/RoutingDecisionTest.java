@@ -14,6 +14,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.snapshot.Cordon;
+import io.herald.model.snapshot.FrozenRules;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
@@ -303,9 +304,7 @@ class RoutingDecisionTest {
           one fails                 | a     | -       | abc     | bc         | true
           all fail                  | abc   | -       | abc     | abc        | false
           the only router fails     | a     | -       | a       | abc        | false
-          one is not Ready          | -     | a       | abc     | bc         | true
-          most are not Ready        | -     | ab      | abc     | abc        | true
-          the only router is not    | -     | a       | a       | abc        | true
+          one is not Ready          | -     | a       | abc     | abc        | true
           not Ready, but it passes  | bc    | a       | abc     | a          | true
           """)
   void unhealthyNode_announcesOnlyAsALastResort(
@@ -345,7 +344,8 @@ class RoutingDecisionTest {
     for (String name : down.split("")) {
       site.node(
           new Node(name, Map.of(), false, false, Set.of())
-              .observed(Optional.empty(), List.of(), Optional.of(rules)));
+              .observed(
+                  Optional.empty(), List.of(), Optional.of(new FrozenRules(Set.of(), rules))));
     }
 
     assertThat(site.decide().addresses().get(0).offers().get(0).nodes())

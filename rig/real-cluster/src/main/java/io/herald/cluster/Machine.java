@@ -65,8 +65,7 @@ public final class Machine implements NodeSoftware {
                 // The machine's control groups are not mounted inside "ip netns exec".
                 "nsenter",
                 "--mount=/proc/" + ProcessHandle.current().pid() + "/ns/mnt",
-                // The command is the same for every boot, so it reads the clock's offset from a
-                // file.
+                // Every boot runs this command, so it reads the clock's offset from a file.
                 "sh",
                 "-c",
                 "exec unshare --time --boottime=-$(cat \"$0\") \"$@\"",

@@ -39,10 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApplicationUpdatesIT extends TrafficFixture {
   private static final int[] PRE_STOP_SECONDS = {0, 2, 5, 8, 15};
 
-  /**
-   * The delay before a new pod becomes ready. Herald can move an address to that pod's node without
-   * disturbing clients only while the pod is starting.
-   */
+  /** The delay before a new pod becomes ready. */
   private static final int SLOW_START_SECONDS = 5;
 
   /** The time within which Herald makes a delayed move of an address to its pods' node. */
@@ -73,16 +70,22 @@ class ApplicationUpdatesIT extends TrafficFixture {
 
   @Test
   @Order(1)
-  void withoutRules_recreate_addressFollows() {
+  void withoutRules_recreate_addressStays() {
     herald.installAnew();
-    assertRecreateMovesEveryAddress(false);
+    recreate(false);
+
+    List.of(Traffic.values()).forEach(this::assertStayed);
   }
 
   @Test
   @Order(2)
-  void withRules_recreate_addressFollows() {
+  void withRules_recreate_onlyPlainTcpFollows() {
     installWithTheNodeRules();
-    assertRecreateMovesEveryAddress(true);
+    recreate(true);
+
+    assertStayed(Traffic.UDP);
+    assertStayed(Traffic.AFFINITY);
+    awaitOwner(Traffic.TCP, a);
   }
 
   @Test
@@ -98,12 +101,14 @@ class ApplicationUpdatesIT extends TrafficFixture {
     awaitOwner(Traffic.TCP, a);
   }
 
-  private void assertRecreateMovesEveryAddress(boolean nodeRules) {
+  private void recreate(boolean nodeRules) {
     create(List.of(Traffic.values()), 0, 5);
+    if (nodeRules) {
+      workload.awaitRings();
+    }
 
     assertUndisturbed(
         update(Strategy.Recreate, SLOW_START_SECONDS, nodeRules, Duration.ofSeconds(5)));
-    List.of(Traffic.values()).forEach(traffic -> awaitOwner(traffic, a));
   }
 
   private void create(List<Traffic> kinds, int... preStopSeconds) {

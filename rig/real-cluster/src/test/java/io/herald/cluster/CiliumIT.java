@@ -255,7 +255,7 @@ class CiliumIT {
             assertThat(names)
                 .map(name -> herald.awaitAnnouncer(herald.awaitAddress(name)))
                 .doesNotContain(a);
-            assertAddressLeavesWhenItsPodsAreReplaced();
+            assertAddressLeavesWhenItsPodsAreReplaced(false);
           });
       cilium.awaitHealthy(a);
     }

@@ -9,6 +9,7 @@ import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.HostNames;
 import io.herald.lab.SpeakerExpectations;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -349,7 +350,32 @@ class MovesIT extends TrafficFixture {
     installAsTheReadmeSays();
     settle();
 
-    withoutProxy(Machine.KUBE_PROXY, this::assertAddressLeavesWhenItsPodsAreReplaced);
+    withoutProxy(Machine.KUBE_PROXY, () -> assertAddressLeavesWhenItsPodsAreReplaced(true));
+  }
+
+  @Test
+  @Order(9)
+  void withoutRules_kubeProxyRestartsSlowlyWhileAPodIsAdded_noConnectionBreaks() {
+    herald.installAnew();
+    serve();
+
+    assertSurvive(
+        "kube-proxy is stopped for 40 s while a pod is added",
+        () -> {
+          withoutProxy(Machine.KUBE_PROXY, this::addPodAndWait);
+          assertStaysOn(a);
+        });
+  }
+
+  private void addPodAndWait() {
+    long begun = System.nanoTime();
+    workload.scale(cluster.nodes().size() + 1);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(command("explain cluster"))
+                    .containsIgnoringWhitespaces("stays on " + a + ", whose kube-proxy"));
+    Sleep.until(begun + Duration.ofSeconds(40).toNanos());
   }
 
   /** {@link CiliumIT} shows that the real Cilium beside kube-proxy gives the same result. */

@@ -205,15 +205,15 @@ class OnePodIT extends TrafficFixture {
     herald.kubectl("uncordon " + c);
 
     replacePod("Recreate", a);
-    awaitOwner(addresses, a);
+    awaitOwner(plainTcp, a);
     replacePod("RollingUpdate", b);
     awaitOwner(plainTcp, b);
     Sleep.during(FOLLOWING);
     assertThat(cluster.answerers().of(sensitive).values())
-        .as("after a rolling update, whose new pod may have clients")
-        .containsOnly(a);
+        .as("after two updates, whose new pods may have clients")
+        .containsOnly(c);
     herald.kubectl("drain " + b + " --ignore-daemonsets --timeout=60s");
-    awaitOwner(addresses, application.awaitNode());
+    awaitOwner(plainTcp, application.awaitNode());
   }
 
   @Test
@@ -486,14 +486,7 @@ class OnePodIT extends TrafficFixture {
   private void replacePod(String strategy, Node node) {
     var others = workload.nodeNames().stream().filter(name -> !name.equals(node.name())).toList();
     herald.kubectl("cordon " + String.join(" ", others));
-    // The readiness probe is delayed, because Herald makes a move that would disturb clients only
-    // while the new pod is starting.
-    var patch =
-        """
-        spec: {strategy: {type: %s}, template: {
-          metadata: {labels: {round: %1$s}},
-          spec: {containers: [{name: server, readinessProbe: {initialDelaySeconds: 5}}]}}}
-        """;
+    var patch = "spec: {strategy: {type: %s}, template: {metadata: {labels: {round: %1$s}}}}";
     cluster
         .kubectl("patch", "deployment/one-pod", "-p", patch.formatted(strategy))
         .orThrow("replacing the pod");

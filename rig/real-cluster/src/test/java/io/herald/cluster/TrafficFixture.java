@@ -42,6 +42,9 @@ abstract class TrafficFixture {
    */
   private static final Duration RESET_LIMIT = Duration.ofSeconds(16);
 
+  /** How long an address stays on a node with outdated rules if a move would cut connections. */
+  private static final Duration OUTDATED_RULES_TIMEOUT = Duration.ofSeconds(60);
+
   /** A node sends to a Service only from its own address, unless it passes a packet on. */
   static final String DROP_PASSED =
       """
@@ -166,7 +169,7 @@ abstract class TrafficFixture {
   /** Runs a test while the service proxy of node a is dead, and the speakers know that. */
   void withoutProxy(String program, Runnable test) {
     // Herald cannot know whether a proxy has seen a change of the last seconds before it stopped.
-    pause(6000);
+    pause(9000);
     cluster.machine(a).stop(program);
     try {
       await()
@@ -180,14 +183,22 @@ abstract class TrafficFixture {
     }
   }
 
-  /** Replaces the pods on b and c, which node a does not learn while its proxy is dead. */
-  void assertAddressLeavesWhenItsPodsAreReplaced() {
+  /**
+   * Replaces the pods on b and c, which node a does not learn while its proxy is dead.
+   *
+   * @param harmless whether connections survive a move. Otherwise the address stays for a minute
+   */
+  void assertAddressLeavesWhenItsPodsAreReplaced(boolean harmless) {
     assertThat(announcers()).containsExactly(a);
     try (var requests = request(CLUSTER_ADDRESS)) {
       long begun = System.nanoTime();
       herald.kubectl(
           "delete pods --grace-period=1 --wait=false --field-selector=spec.nodeName!=" + a);
-      await().until(() -> herald.awaitAnnouncer(CLUSTER_ADDRESS) != a);
+      await()
+          .atMost(OUTDATED_RULES_TIMEOUT.plus(RECOVERY))
+          .until(() -> herald.awaitAnnouncer(CLUSTER_ADDRESS) != a);
+      assertThat(Duration.ofNanos(System.nanoTime() - begun))
+          .matches(waited -> harmless == waited.compareTo(OUTDATED_RULES_TIMEOUT) < 0);
       workload.awaitServing(CLUSTER, Set.of());
       pause(3000);
       var result = requests.stop();
@@ -198,9 +209,6 @@ abstract class TrafficFixture {
                   result.lost(),
                   Figures.seconds(Duration.ofNanos(Math.max(0, result.lastLost() - begun)))));
     }
-    assertThat(herald.awaitAnnouncer(ADDRESS))
-        .as("policy Local, whose pod on a is unchanged")
-        .isSameAs(a);
   }
 
   Set<Node> announcers() {

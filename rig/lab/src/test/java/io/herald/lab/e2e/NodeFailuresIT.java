@@ -85,8 +85,9 @@ class NodeFailuresIT {
   private static final int FIRST_PROBES_SECONDS = 4;
 
   /**
-   * The allocator assumes that it learns of a dead kube-proxy up to this late. It moves the address
-   * of a Service that was created in that time, so a test must let its Service grow older first.
+   * The allocator assumes that it learns of a dead kube-proxy up to this late. It counts the rules
+   * of a Service that was created in that time as outdated, so a test must let its Service grow
+   * older first.
    */
   private static final Duration PROXY_DETECTION_TIME = Duration.ofSeconds(8);
 
@@ -165,7 +166,7 @@ class NodeFailuresIT {
   }
 
   @Test
-  void networkPolicyOfAService_movesOnlyItsAddress_toTheNodeThroughWhichItAnswers()
+  void networkPolicyOfAService_isReported_andMovesNoAddressWithoutTheNodeRules()
       throws InterruptedException {
     var podNode = lab.nodes().get(1);
     var owner = lab.nodes().get(2);
@@ -177,8 +178,14 @@ class NodeFailuresIT {
 
     var undo = NetworkPolicies.admitOnlyTheLan(podNode, Json.text(pod(podNode), "status", "podIP"));
     try {
-      assertThat(awaitSuccessor(cluster, address, owner)).isEqualTo(podNode);
+      var problem =
+          Lab.poll(
+              "NotForwarded",
+              REPORT_TIMEOUT,
+              () -> lab.nodes().stream().flatMap(node -> notForwarded(node).stream()).findFirst());
 
+      assertThat(Json.text(problem, "subject")).isEqualTo(address);
+      assertThat(lab.awaitAnnouncer(address, TIMEOUT)).isEqualTo(owner);
       assertThat(lab.awaitAnnouncer(other, TIMEOUT)).isEqualTo(owner);
       assertThat(Json.read(SpeakerExpectations.ask(owner, "/state")).path("failedNodes")).isEmpty();
     } finally {

@@ -8,6 +8,9 @@ import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.HeartbeatStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
@@ -15,7 +18,9 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.history.BriefSilences;
 import io.herald.placement.history.LocalTraffic;
+import io.herald.placement.history.ObservedNodes;
 import io.herald.placement.owners.PlacementResult;
 import io.herald.placement.owners.PlacementSettings;
 import io.herald.placement.plan.PlacementStart;
@@ -36,7 +41,8 @@ import java.util.stream.Collectors;
 
 /**
  * One allocator, from its election until its speaker stops. It connects the real reader of
- * Kubernetes objects, {@link LocalTraffic} and {@link Planner} as the allocator's actor does.
+ * Kubernetes objects, the histories such as {@link LocalTraffic}, and {@link Planner} as the
+ * allocator's actor does.
  */
 final class Allocator {
   static final long PROXY_POLL_INTERVAL = 100 * MS;
@@ -49,6 +55,8 @@ final class Allocator {
   private final long term;
   private final PlacementStart placementStart = new PlacementStart();
   private final LocalTraffic localTraffic = new LocalTraffic();
+  private final ObservedNodes observedNodes = new ObservedNodes();
+  private final BriefSilences briefSilences = new BriefSilences();
   private final StoredCluster store = new StoredCluster();
   private final ActiveConfiguration configuration =
       new ActiveConfiguration(new ObjectRef("v1", "ConfigMap", "herald", "config", ""), () -> 0);
@@ -58,6 +66,7 @@ final class Allocator {
   private ClusterSnapshot snapshot;
   private boolean storeChanged;
   private boolean passRequested;
+  private boolean laterPassRequested;
 
   Allocator(Cluster cluster, long term, Plan inherited, boolean founder) {
     this.cluster = cluster;
@@ -130,7 +139,7 @@ final class Allocator {
         delay,
         () -> {
           if (cluster.election.allocator().orElse(null) == this) {
-            action.run();
+            cluster.election.leader().whenConnected(action);
           }
         });
   }
@@ -168,7 +177,7 @@ final class Allocator {
     Planner.Planned planned =
         planner.place(
             new PlannerInput(
-                localTraffic.withoutUnverified(snapshot, before),
+                observe(speakers, before),
                 addresses,
                 roster,
                 cluster.lan.claimsNewerThan(before),
@@ -182,10 +191,47 @@ final class Allocator {
     }
   }
 
+  private ClusterSnapshot observe(List<SpeakerReport> speakers, Plan plan) {
+    Host self = cluster.election.leader();
+    ClusterSnapshot observed =
+        briefSilences.addTo(
+            observedNodes.addTo(snapshot, Map.of(), Map.of(), speakers, cluster.now),
+            plan,
+            viewOf(self),
+            self.name,
+            cluster.now);
+    if (briefSilences.toleratesAny() && !laterPassRequested) {
+      laterPassRequested = true;
+      later(
+          1000 * MS,
+          () -> {
+            laterPassRequested = false;
+            requestPass();
+          });
+    }
+    return localTraffic.withoutUnverified(observed, plan);
+  }
+
+  /** A node that was cut off has seen all others go down and return. */
+  private NodeView viewOf(Host self) {
+    Map<String, NodeView.Entry> entries = new HashMap<>();
+    for (Host host : cluster.hosts) {
+      if (host != self) {
+        NodeStatus status = host.silent ? NodeStatus.NODE_DOWN : NodeStatus.UP;
+        long since = Math.max(host.statusSince, self.statusSince);
+        entries.put(
+            host.name,
+            new NodeView.Entry(status, since, HeartbeatStatus.UNKNOWN, false, false, host.ip));
+      }
+    }
+    return new NodeView(entries, entries.keySet(), Map.of());
+  }
+
   private void checkProxy(LocalTraffic.ProxyCheck check) {
     boolean serves =
         cluster.hosts.stream()
-            .filter(host -> host.powered && host.name.equals(check.node()))
+            .filter(host -> host.powered && !host.cutOff && !host.proxyStopped)
+            .filter(host -> host.name.equals(check.node()))
             .flatMap(host -> host.proxy.entrySet().stream())
             .anyMatch(
                 rules ->
@@ -229,24 +275,23 @@ final class Allocator {
   private Decision decision(Assignment planned, PlacementResult result) {
     Map<String, Set<Traffic>> served = new HashMap<>();
     for (ServiceKey key : planned.services()) {
-      if (snapshot.endpointsOf(key).anyServing()) {
-        Service service = snapshot.services().get(key);
-        Set<Traffic> traffic = EnumSet.noneOf(Traffic.class);
-        service
-            .exposure()
-            .ports()
-            .values()
-            .forEach(port -> traffic.add(Traffic.valueOf(port.protocol())));
-        if (service.clientAffinity()) {
-          traffic.add(Traffic.SESSION);
-        }
-        served.put(key.name(), traffic);
+      Service service = snapshot.services().get(key);
+      Set<Traffic> traffic = EnumSet.noneOf(Traffic.class);
+      service
+          .exposure()
+          .ports()
+          .values()
+          .forEach(port -> traffic.add(Traffic.valueOf(port.protocol())));
+      if (service.clientAffinity()) {
+        traffic.add(Traffic.SESSION);
       }
+      served.put(key.name(), traffic);
     }
+
     boolean warned =
         result.events().stream()
             .filter(event -> event.reason().equals(EventReason.MOVE_DISTURBS_CLIENTS.label()))
             .anyMatch(event -> event.message().contains(planned.address().toString()));
-    return new Decision(served, warned);
+    return new Decision(served, planned.unready(), warned);
   }
 }

@@ -48,10 +48,17 @@ final class Clients {
      */
     PODS_LOST,
     /**
-     * The connection was opened before the new plan reached the nodes. When the allocator made that
-     * plan, it saw no serving pod or no such port, so it did not expect the connection.
+     * The node was silent, not Ready or without its proxy, and the move has disturbed only UDP
+     * flows and session affinity.
      */
-    LATE_PLAN,
+    SUSPICION,
+    /** The node's proxy has been down for a minute. */
+    DEAD_PROXY,
+    /**
+     * The connection was opened before the new plan reached the nodes, to a Service or a port that
+     * was added to the address after the allocator made that plan.
+     */
+    NEW_PORT,
     /**
      * The connection was opened while the address had no owner, because the client had cached the
      * former owner's MAC address. That node cannot get the address back, because it has no speaker
@@ -73,6 +80,9 @@ final class Clients {
   private final Cluster cluster;
   private final Map<LoadBalancer, Group> groups = new HashMap<>();
 
+  /** When each address last worked, or could not be expected to. */
+  private final Map<LoadBalancer, Long> workedAt = new HashMap<>();
+
   Clients(Cluster cluster) {
     this.cluster = cluster;
   }
@@ -81,7 +91,7 @@ final class Clients {
   void look() {
     boolean whole = cluster.election.allocator().filter(Allocator::plans).isPresent();
     for (Host host : cluster.hosts) {
-      whole &= host.speakerRuns && host.presence == Host.Presence.REACHABLE;
+      whole &= host.speakerRuns && !host.cutOff && host.presence == Host.Presence.REACHABLE;
     }
     for (LoadBalancer service : cluster.services) {
       Group group = groups.computeIfAbsent(service, this::newGroup);
@@ -109,7 +119,7 @@ final class Clients {
 
   private static boolean serves(Host host, LoadBalancer service) {
     Rules rules = host.proxy.get(service);
-    if (host.powered && rules != null && rules.address().equals(service.address)) {
+    if (host.powered && !host.cutOff && rules != null && rules.address().equals(service.address)) {
       for (Pod pod : rules.pods()) {
         if (pod.running) {
           return true;
@@ -117,6 +127,10 @@ final class Clients {
       }
     }
     return false;
+  }
+
+  private boolean anyNodePortWorks(LoadBalancer service) {
+    return cluster.hosts.stream().anyMatch(host -> !host.proxyStopped && serves(host, service));
   }
 
   private void connect(Group group, Host node, Rules rules) {
@@ -159,6 +173,14 @@ final class Clients {
   private void checkNewConnections(
       LoadBalancer service, Group group, boolean whole, Announcement last) {
     boolean works = last != null && last.answered() && serves(last.host(), service);
+    if (works || !whole || !anyNodePortWorks(service)) {
+      workedAt.put(service, cluster.now);
+    }
+    boolean waits =
+        !works
+            && last != null
+            && group.exceptions.mayWaitFor(
+                last.host(), cluster.now - workedAt.getOrDefault(service, cluster.now));
     for (Host host : cluster.hosts) {
       long since = group.betterSince[host.index];
       if (since != NEVER
@@ -167,7 +189,7 @@ final class Clients {
             "new connections to %s have failed for %d ms, while the node port of %s works"
                 .formatted(service.name, (cluster.now - since) / MS, host));
       }
-      boolean better = whole && !works && serves(host, service);
+      boolean better = whole && !works && !waits && !host.proxyStopped && serves(host, service);
       group.betterSince[host.index] = !better ? NEVER : since == NEVER ? cluster.now : since;
     }
   }

@@ -13,7 +13,11 @@ final class Cluster extends VirtualTime {
   /** The possible maximum delays in milliseconds. Each kind of channel gets one at random. */
   private static final List<Integer> LAGS = List.of(20, 20, 200, 2000);
 
-  final boolean nodeRules = random.nextBoolean();
+  final boolean nodeRules = !oneIn(3);
+
+  /** Whether Cilium replaces kube-proxy, so that the node rules keep no connections. */
+  final boolean cilium = oneIn(4);
+
   final int sliceLag = any(LAGS);
   final int watchLag = any(LAGS);
   final int proxyLag = any(LAGS);
@@ -39,6 +43,10 @@ final class Cluster extends VirtualTime {
    */
   long reactionTime() {
     return (sliceLag + watchLag + proxyLag + gossipLag) * MS + 2 * Allocator.PROXY_POLL_INTERVAL;
+  }
+
+  boolean keepsTcp() {
+    return nodeRules && !cilium;
   }
 
   @Override
@@ -83,7 +91,13 @@ final class Cluster extends VirtualTime {
 
   @Override
   public String toString() {
-    return "node rules %s, lags in ms: slices %d, watches %d, kube-proxies %d, gossip %d"
-        .formatted(nodeRules ? "on" : "off", sliceLag, watchLag, proxyLag, gossipLag);
+    return "%s, node rules %s, lags in ms: slices %d, watches %d, kube-proxies %d, gossip %d"
+        .formatted(
+            cilium ? "Cilium" : "kube-proxy",
+            nodeRules ? "on" : "off",
+            sliceLag,
+            watchLag,
+            proxyLag,
+            gossipLag);
   }
 }

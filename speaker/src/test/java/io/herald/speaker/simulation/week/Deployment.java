@@ -155,7 +155,26 @@ final class Deployment {
     }
   }
 
+  /** Marks the pods of a silent node as not ready, unless they are the last ones. */
+  void mark(Host host) {
+    if (pods.stream().anyMatch(pod -> pod.host != host && pod.hasPorts && pod.endpoint().ready())) {
+      on(host).stream().filter(pod -> pod.ready).forEach(pod -> setMarked(pod, true));
+    }
+  }
+
+  void unmark(Host host) {
+    on(host).forEach(pod -> setMarked(pod, false));
+  }
+
+  private void setMarked(Pod pod, boolean marked) {
+    if (pod.marked != marked) {
+      pod.marked = marked;
+      changed(pod, marked ? "is marked as not ready" : "is no longer marked");
+    }
+  }
+
   void booted(Host host) {
+    unmark(host);
     for (Pod pod : on(host)) {
       if (pod.terminating) {
         host.whileUp(cluster.millis(100, 3000), () -> remove(pod));

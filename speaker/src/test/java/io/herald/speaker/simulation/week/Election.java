@@ -21,6 +21,11 @@ final class Election {
     return allocator;
   }
 
+  /** Returns the node of the allocator, which must be running. */
+  Host leader() {
+    return byAge.get(0);
+  }
+
   /** Sends a plan to the speakers. Those that join the cluster later get it too. */
   void publish(Plan plan) {
     published = plan;

@@ -19,6 +19,15 @@ final class Exceptions {
   /** The maximum age of a connection to a replacement pod that a move to its node may cut. */
   private static final long FOLLOWS_LOST_PODS = 120_000 * MS;
 
+  /** How long a proxy must have been down before its addresses may move at any cost. */
+  private static final long DEAD_PROXY = 60_000 * MS;
+
+  /** How long the allocator needs to notice a stopped proxy, and then the end of its wait. */
+  private static final long NOTICING = (Host.PROXY_NOTICED + 5000) * MS;
+
+  /** How long an owner may keep an address for pods that a silence has made unready. */
+  private static final long RECOVERY = 6000 * MS;
+
   private final Cluster cluster;
   private final LoadBalancer service;
 
@@ -27,6 +36,8 @@ final class Exceptions {
   private final long[] excluded = never();
   private final long[] preferred = never();
   private final long[] lackedSpeaker = never();
+  private final long[] suspected = never();
+  private final long[] proxyDead = never();
 
   /** Whether all pods were lost with their nodes, and no replacement pod has ended yet. */
   private boolean podsLost;
@@ -48,17 +59,35 @@ final class Exceptions {
       record(lackedPod, host, service.local && !service.hasReadyPodOn(host));
       record(excluded, host, host.excluded);
       record(lackedSpeaker, host, !host.speakerRuns || host.presence != Host.Presence.REACHABLE);
+      record(suspected, host, host.cutOff || host.readyUnknown || host.proxyDown);
+      record(proxyDead, host, host.proxyDown && cluster.now - host.proxyStoppedAt >= DEAD_PROXY);
       record(preferred, host, service.preferredNode.orElse(null) == host);
     }
     boolean allLost = !service.slice(true).isEmpty();
     for (Endpoint endpoint : service.slice(true)) {
-      allLost &= endpoint.pod().host.silent;
+      allLost &= endpoint.pod().host.silent && endpoint.pod().host.failed;
     }
     podsLost |= allLost;
   }
 
   private void record(long[] until, Host host, boolean holds) {
     until[host.index] = holds ? Long.MAX_VALUE : Math.min(until[host.index], cluster.now);
+  }
+
+  /**
+   * Returns whether an address may stay on its owner for now, although new connections fail there.
+   * The owner's proxy has stopped, or its pods may only be recovering from a silence.
+   */
+  boolean mayWaitFor(Host owner, long failingFor) {
+    if (owner.proxyStopped && failingFor < DEAD_PROXY + NOTICING) {
+      return true;
+    }
+
+    Host observer = cluster.election.allocator().isPresent() ? cluster.election.leader() : owner;
+    return service.local
+        && cluster.hosts.stream()
+            .filter(host -> host == owner || host == observer || owner == observer)
+            .anyMatch(host -> cluster.now - host.statusSince < RECOVERY);
   }
 
   /** Records that a pod with clients has ended on a node that runs. */
@@ -72,10 +101,12 @@ final class Exceptions {
    */
   Optional<Outcome> forAddress(Announcement from, Announcement to) {
     long recently = cluster.now - cluster.reactionTime();
-    if (from.state() == Lan.State.LOST || to.decision().isEmpty()) {
+    if (from.state() == Lan.State.LOST || (to.decision().isEmpty() && !from.host().cutOff)) {
       return Optional.of(Outcome.NODE_HAS_FAILED);
     } else if (lackedPod[from.host().index] > recently) {
       return Optional.of(Outcome.LAST_LOCAL_POD);
+    } else if (proxyDead[from.host().index] > recently) {
+      return Optional.of(Outcome.DEAD_PROXY);
     }
     boolean asked = excluded[from.host().index] > recently || preferred[to.host().index] > recently;
     return to.decision().filter(made -> asked && made.warned()).map(made -> Outcome.OPERATOR_ASKED);
@@ -83,10 +114,15 @@ final class Exceptions {
 
   /** Returns the exception that applies only to this connection, if there is one. */
   Optional<Outcome> forConnection(Connection open, Announcement from, Announcement to) {
+    if (open.traffic() != Traffic.TCP
+        && suspected[from.host().index] > cluster.now - cluster.reactionTime()) {
+      return Optional.of(Outcome.SUSPICION);
+    }
+
     long age = cluster.now - open.since();
     if (age < cluster.reactionTime()
         && to.decision().filter(made -> !made.expects(service, open.traffic())).isPresent()) {
-      return Optional.of(Outcome.LATE_PLAN);
+      return Optional.of(Outcome.NEW_PORT);
     }
     int former = from.host().index;
     if (from.state() == Lan.State.WITHDRAWN
@@ -95,11 +131,13 @@ final class Exceptions {
             > cluster.now - cluster.reactionTime()) {
       return Optional.of(Outcome.FORMER_OWNER_AWAY);
     }
+    boolean justReady =
+        age < cluster.reactionTime() && to.decision().filter(Decision::unready).isPresent();
     boolean follows =
         podsLost
             && open.pod().host == to.host()
             && age < FOLLOWS_LOST_PODS + cluster.reactionTime()
-            && !(cluster.nodeRules && open.traffic() == Traffic.TCP);
+            && (justReady || !(cluster.keepsTcp() && open.traffic() == Traffic.TCP));
     return follows ? Optional.of(Outcome.PODS_LOST) : Optional.empty();
   }
 }

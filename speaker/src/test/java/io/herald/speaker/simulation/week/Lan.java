@@ -7,6 +7,7 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
+import io.herald.model.report.TakeoverHarm;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -20,8 +21,11 @@ import java.util.stream.Stream;
  * leaves no gap.
  */
 final class Lan {
-  /** The time in which the speakers notice that a node has lost power. */
+  /** The time in which the speakers notice that a node has stopped responding. */
   static final long TAKEOVER = 250 * MS;
+
+  /** How long a node must be silent before a takeover may cut connections. */
+  private static final long SILENT_NODE_TIMEOUT = 5000 * MS;
 
   enum State {
     ANSWERED,
@@ -73,8 +77,8 @@ final class Lan {
         announce(planned.address(), host, planned.epoch());
       } else if (current && planned.owner().isEmpty()) {
         withdraw(planned.address(), host);
-      } else if (isOrphaned(planned)) {
-        cluster.after(TAKEOVER, this::takeOver);
+      } else if (silentOwner(planned).isPresent()) {
+        awaitTakeovers();
       }
     }
   }
@@ -86,16 +90,20 @@ final class Lan {
       // The plan is lost with the last node, so the epochs start again.
       announcements.clear();
     }
-    cluster.after(TAKEOVER, this::takeOver);
   }
 
-  /** Lets the first standby with a speaker announce each address whose node has failed. */
+  void awaitTakeovers() {
+    cluster.after(TAKEOVER, this::takeOver);
+    cluster.after(SILENT_NODE_TIMEOUT, this::takeOver);
+  }
+
+  /** Lets the first standby with a speaker announce each address whose node is silent. */
   private void takeOver() {
     for (Host host : cluster.speakers()) {
       for (Assignment planned : host.plan.assignments().values()) {
         Announcement last = of(planned.address());
-        if (isOrphaned(planned)
-            && !planned.isOwnedBy(host.name)
+        if (!planned.isOwnedBy(host.name)
+            && silentOwner(planned).filter(owner -> isDue(planned, owner, host)).isPresent()
             && withSpeakers(planned).limit(1).anyMatch(host.name::equals)) {
           announce(planned.address(), host, Math.max(planned.epoch(), last.epoch) + 1);
           cluster.election.allocator().ifPresent(Allocator::requestPass);
@@ -104,20 +112,47 @@ final class Lan {
     }
   }
 
-  /** Returns whether either the announcing node or its planned successor has failed. */
-  private boolean isOrphaned(Assignment planned) {
+  /**
+   * Returns the announcing node if it is silent, or else its planned successor if that has failed.
+   */
+  private Optional<Host> silentOwner(Assignment planned) {
     Announcement last = of(planned.address());
-    return last != null
-        && (last.host.failed
-            || (planned.epoch() > last.epoch
-                && cluster.hosts.stream()
-                    .anyMatch(host -> host.failed && planned.isOwnedBy(host.name))));
+    if (last == null) {
+      return Optional.empty();
+    }
+    if (last.host.failed || (last.host.cutOff && planned.isOwnedBy(last.host.name))) {
+      return Optional.of(last.host);
+    }
+
+    return cluster.hosts.stream()
+        .filter(host -> host.failed && planned.epoch() > last.epoch && planned.isOwnedBy(host.name))
+        .findAny();
+  }
+
+  private boolean isDue(Assignment planned, Host owner, Host standby) {
+    long silence = cluster.now - owner.silentSince;
+    return silence >= SILENT_NODE_TIMEOUT
+        || (silence >= TAKEOVER
+            && planned
+                .candidate(standby.name)
+                .map(
+                    candidate ->
+                        TakeoverHarm.of(planned, candidate, owner.reportsBeforeSilence, this::isUp))
+                .filter(harm -> !harm.cutsConnections())
+                .isPresent());
+  }
+
+  private boolean isUp(String node) {
+    return cluster.hosts.stream().anyMatch(host -> host.name.equals(node) && !host.silent);
   }
 
   private Stream<String> withSpeakers(Assignment planned) {
     return planned.candidates().stream()
         .map(Candidate::node)
-        .filter(node -> cluster.speakers().stream().anyMatch(host -> host.name.equals(node)));
+        .filter(
+            node ->
+                cluster.speakers().stream()
+                    .anyMatch(host -> !host.cutOff && host.name.equals(node)));
   }
 
   /** Returns the takeovers that a plan does not show yet. */

@@ -112,9 +112,12 @@ final class LoadBalancer {
     return new Rules(address, EnumSet.copyOf(traffic), pods, ready);
   }
 
+  /** Returns whether the node has a ready pod, apart from the marks of a brief silence. */
   boolean hasReadyPodOn(Host host) {
     for (Endpoint endpoint : withPorts) {
-      if (endpoint.ready() && endpoint.pod().host == host) {
+      if ((endpoint.serving() || endpoint.onlyMarked())
+          && !endpoint.terminating()
+          && endpoint.pod().host == host) {
         return true;
       }
     }

@@ -37,7 +37,9 @@ class OrdinaryWeekTest {
               Outcome.NO_CONNECTIONS,
               Outcome.CONNECTIONS_SURVIVE,
               Outcome.OPERATOR_ASKED,
-              Outcome.LAST_LOCAL_POD);
+              Outcome.LAST_LOCAL_POD,
+              Outcome.SUSPICION,
+              Outcome.DEAD_PROXY);
     }
   }
 

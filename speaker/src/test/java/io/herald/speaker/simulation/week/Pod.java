@@ -18,11 +18,18 @@ final class Pod {
   boolean ready;
   boolean terminating;
 
+  /** Whether a speaker has marked the pod as not ready, because its node is briefly silent. */
+  boolean marked;
+
   /** Counts the starts of the process, so that the timers of an earlier one can be ignored. */
   int starts;
 
-  /** An entry of an EndpointSlice. */
-  record Endpoint(Pod pod, String ip, boolean serving, boolean terminating) {
+  /**
+   * An entry of an EndpointSlice.
+   *
+   * @param onlyMarked whether the pod would be serving without a speaker's mark
+   */
+  record Endpoint(Pod pod, String ip, boolean serving, boolean terminating, boolean onlyMarked) {
     boolean ready() {
       return serving && !terminating;
     }
@@ -36,7 +43,9 @@ final class Pod {
   }
 
   Endpoint endpoint() {
-    return new Endpoint(this, ip, ready, terminating);
+    // Kubernetes takes all pods of a Node that is not Ready out of their Services.
+    boolean serving = ready && !host.readyUnknown;
+    return new Endpoint(this, ip, serving && !marked, terminating, serving && marked);
   }
 
   @Override

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What people do with a cluster in an ordinary week, in an order that the seed determines. */
+/** What happens to a cluster in an ordinary week, in an order that the seed determines. */
 public final class Week {
   enum Step {
     ROLLING_UPDATE,
@@ -33,7 +33,12 @@ public final class Week {
     ADD_NODE,
     UPDATE_SPEAKERS,
     REBOOT,
-    COLD_START
+    COLD_START,
+    SILENCE,
+    REPEATED_SILENCE,
+    SLOW_PROXY,
+    DEAD_PROXY,
+    NOT_READY
   }
 
   /**
@@ -77,6 +82,7 @@ public final class Week {
     cluster.run(QUIET);
     for (int i = 0; i < count; i++) {
       take(cluster.any(kinds));
+      cluster.clients.look();
       cluster.run(cluster.millis(0, cluster.any(List.of(2000, 15_000, 60_000))));
     }
     cluster.run(QUIET);
@@ -112,6 +118,11 @@ public final class Week {
       case UPDATE_SPEAKERS -> ifAllSpeakersRun(() -> updateSpeaker(0));
       case REBOOT -> ifAllSpeakersRun(() -> reboot(host));
       case COLD_START -> ifAllSpeakersRun(this::coldStart);
+      case SILENCE -> silence(host, 1);
+      case REPEATED_SILENCE -> silence(host, 5);
+      case SLOW_PROXY -> stopProxy(host, cluster.millis(1000, 50_000));
+      case DEAD_PROXY -> stopProxy(host, cluster.millis(70_000, 120_000));
+      case NOT_READY -> notReady(host);
     }
   }
 
@@ -197,8 +208,35 @@ public final class Week {
     }
   }
 
+  private void silence(Host host, int times) {
+    ifAllSpeakersRun(
+        () -> {
+          long duration = cluster.millis(300, 4000);
+          host.fallSilent(duration);
+          if (times > 1) {
+            cluster.after(duration + cluster.millis(1000, 5000), () -> silence(host, times - 1));
+          }
+        });
+  }
+
+  private void stopProxy(Host host, long duration) {
+    if (host.powered && !host.proxyStopped) {
+      host.stopProxy(duration);
+    }
+  }
+
+  /**
+   * Lets a Node be not Ready while it forwards, as when its kubelet cannot reach the API server.
+   */
+  private void notReady(Host host) {
+    if (host.powered) {
+      host.setReadyUnknown(true);
+      host.whileUp(cluster.millis(1000, 90_000), () -> host.setReadyUnknown(false));
+    }
+  }
+
   private void ifAllSpeakersRun(Runnable action) {
-    if (cluster.speakers().size() == cluster.hosts.size()) {
+    if (cluster.hosts.stream().allMatch(host -> host.speakerRuns && !host.cutOff)) {
       action.run();
     }
   }
