@@ -145,11 +145,14 @@ public final class PodLedger {
       entries.put(entry.address(), entry);
       NodeRulesAddress before = former.remove(entry.address());
       if (before == null) {
-        schedule.recordNewAddress(entry.address(), now);
+        schedule.recordChangedAddresses(now);
       }
       if (!entry.equals(before)) {
         recordEntry(before == null ? withoutPods(entry) : before, entry, now);
       }
+    }
+    if (!former.isEmpty()) {
+      schedule.recordChangedAddresses(now);
     }
     former.values().forEach(before -> recordEntry(before, withoutPods(before), now));
   }

@@ -39,7 +39,7 @@ public final class SweepSchedule {
 
   static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
-  /** How long the rules that record clients' SYNs may need to cover a new address. */
+  /** How long the rules that record clients' SYNs may need to be replaced. */
   static final Duration SAMPLING_DELAY = Duration.ofSeconds(5);
 
   private final TargetedSchedule targeted = new TargetedSchedule();
@@ -55,8 +55,15 @@ public final class SweepSchedule {
   private OptionalLong lastDepartureAt = OptionalLong.empty();
   private boolean running;
 
-  void recordNewAddress(IpAddress address, long now) {
-    usedAt.put(address, now + SAMPLING_DELAY.toNanos());
+  /** The latest time at which a client of any address may have connected unnoticed. */
+  private OptionalLong unsampledAt = OptionalLong.empty();
+
+  /**
+   * Records that an address has been added or removed. That replaces the rules that record SYNs,
+   * which loses the latest ones, so every address counts as used until a full sweep has looked.
+   */
+  void recordChangedAddresses(long now) {
+    unsampledAt = OptionalLong.of(now + SAMPLING_DELAY.toNanos());
     request(pausedUntil.isEmpty() ? now : now + MAX_DELAY.toNanos());
   }
 
@@ -76,7 +83,7 @@ public final class SweepSchedule {
   void recordDeparture(ServicePod pod, boolean interrupted, long now) {
     lastDepartureAt = OptionalLong.of(now);
     request(now + MAX_DELAY.toNanos());
-    if (interrupted || usedAt.containsKey(pod.address())) {
+    if (interrupted || unsampledAt.isPresent() || usedAt.containsKey(pod.address())) {
       targeted.request(pod.pod());
     } else {
       departed.computeIfAbsent(pod.address(), unused -> new HashSet<>()).add(pod.pod());
@@ -166,6 +173,9 @@ public final class SweepSchedule {
       running = false;
       pausedUntil = OptionalLong.of(now + longPause(now - sweep.startedAt(), MIN_PAUSE));
       usedAt.values().removeIf(at -> at - sweep.startedAt() < 0);
+      if (unsampledAt.isPresent() && unsampledAt.getAsLong() - sweep.startedAt() < 0) {
+        unsampledAt = OptionalLong.empty();
+      }
     } else {
       targeted.recordSuccess(sweep, now);
     }

@@ -45,7 +45,8 @@ import java.util.stream.Stream;
  *       cluster. {@code stray=} adds an unanswered entry, and {@code udp=} a UDP flow.
  *   <li>A suffix tells the connections to one pod apart, as in {@code b1.x}. {@code crowd=} opens a
  *       hundred connections with the suffix {@code crowd}, which {@code ?entries=} lists once.
- *   <li>{@code table=} is {@code whole}, {@code partial}, {@code unprobed} or {@code absent}.
+ *   <li>{@code table=} is {@code whole}, {@code partial}, {@code unprobed} or {@code absent}. With
+ *       {@code wider}, it has a second address.
  *   <li>{@code ?entries=}, {@code ?skipped=}, {@code ?held=} and {@code ?hurried=} (the ledger asks
  *       for two rounds a second) are assertions.
  * </ul>
@@ -238,6 +239,11 @@ final class LedgerScenario {
                     new OtherPods(
                         Set.copyOf(pods("local")), others, Set.copyOf(pods("terminating")))),
             !kind.equals("unprobed"));
+    if (kind.equals("wider")) {
+      var other =
+          new NodeRulesAddress(ADDRESS.next(), false, List.of(), List.of(), Optional.empty());
+      return List.of(entry, other);
+    }
     return kind.equals("absent") ? List.of() : List.of(entry);
   }
 

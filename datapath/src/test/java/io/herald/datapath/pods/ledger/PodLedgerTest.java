@@ -142,6 +142,7 @@ class PodLedgerTest {
           a client inside the cluster | ready=b1 +200 inside=b1 ready=c2 terminating=b1 +1 terminating= mute=b1 +63 ?entries=
           kube-proxy chooses it late  | ready=b1,c2 +200 connect=c2 ready=c2 +5 inside=b1 mute=b1 stalled=b1 +60 ?entries=c2
           a client of a new address   | ready=b1 +1 inside=b1 ready=c2 mute=b1 stalled=b1 +5 ?entries=
+          ... or while one is added   | ready=b1 +200 table=wider +1 inside=b1 +9 ready=c2 mute=b1 stalled=b1 +5 ?entries=
           entries from before the start | stray=x0,a1,a2 ready=a2 +1 ?entries=a2
           a slow application          | ready=a1 +70 stray=a1 ready= unready=a2 +1 ?entries= +150 stray=x0 ready=a2 unready= +1 ?entries=
           kube-proxy starts late      | unready=a1 +5 stray=x0 +60 ?entries=
