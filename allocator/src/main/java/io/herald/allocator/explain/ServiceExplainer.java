@@ -244,7 +244,23 @@ public final class ServiceExplainer {
                     .map(Refusal::toString))
         .map(reason -> new Eligibility(node.name(), "no", reason))
         .or(() -> drawback(node).map(reason -> new Eligibility(node.name(), LAST_RESORT, reason)))
-        .orElseGet(() -> new Eligibility(node.name(), "yes", podPreference(node.name())));
+        .orElseGet(() -> new Eligibility(node.name(), "yes", remark(node)));
+  }
+
+  /** Returns why a node under suspicion keeps its addresses, or else a remark about the pods. */
+  private String remark(Node node) {
+    boolean suspected = node.readyUnknown() || node.frozenRules().isPresent();
+    List<IpAddress> doubted =
+        refusals.keySet().stream()
+            .filter(address -> suspected || isServedElsewhere(address))
+            .toList();
+    String kept = explanationsOfOwned(node.name(), doubted);
+    return kept.isEmpty() ? podPreference(node.name()) : kept;
+  }
+
+  private boolean isServedElsewhere(IpAddress address) {
+    return pass.input().speakers().stream()
+        .anyMatch(report -> report.checks().servedElsewhere().containsKey(address));
   }
 
   /**
