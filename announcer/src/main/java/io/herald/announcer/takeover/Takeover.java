@@ -246,7 +246,11 @@ public final class Takeover {
     return isAble(node)
         && switch (situation.status(node)) {
           case UP -> true;
-          case LEAVING, SPEAKER_DOWN -> node.equals(owner()) && !isAnswering();
+          // A speaker whose pod is being replaced still accepts an address that the plan gives it.
+          // Taking
+          // that back would leave the address on a node that may have lost its pods.
+          case LEAVING -> node.equals(owner()) && situation.ownEpoch() <= assignment.epoch();
+          case SPEAKER_DOWN -> node.equals(owner()) && !isAnswering();
           case UNKNOWN -> node.equals(owner());
           case NODE_DOWN, RESTARTED -> false;
         };

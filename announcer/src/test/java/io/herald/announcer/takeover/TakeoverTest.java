@@ -283,6 +283,11 @@ class TakeoverTest {
 
   private static void planMovedAway(List<Row> rows) {
     rows.add(
+        row("moved to a speaker that is being replaced", "o", ME)
+            .owner(LEAVING)
+            .own(4)
+            .gives(new Decision.HandOver("o", 5, "the plan says node o")));
+    rows.add(
         row("just handed to a node that the older plan does not list", "o", "s")
             .owner(UP)
             .own(6)
