@@ -287,7 +287,8 @@ class InterruptionsIT extends TrafficFixture {
     serve();
 
     assertTakeoversWait("without rules", List.of(1500));
-    assertThat(herald.kubectl("get events --field-selector=reason=PrematureTakeover")).isBlank();
+    assertThat(herald.kubectl("get events --field-selector=reason=PrematureTakeover -o name"))
+        .isBlank();
   }
 
   @Test
