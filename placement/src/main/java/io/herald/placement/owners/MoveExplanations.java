@@ -88,7 +88,8 @@ final class MoveExplanations {
     if (address.retiring(owner).isPresent()) {
       return "stays on " + owner + ", which is retiring, for its existing clients";
     }
-    for (MoveReason reason : List.of(MoveReason.NO_ANSWER, MoveReason.OWNER_SUSPECTED)) {
+    for (MoveReason reason :
+        List.of(MoveReason.NO_ANSWER, MoveReason.OWNER_SUSPECTED, MoveReason.OWNER_NOT_READY)) {
       List<Effect> harm = verdict.refused().get(reason);
       if (harm != null) {
         return "stays on %s, %s, because the node may still forward, and %s"

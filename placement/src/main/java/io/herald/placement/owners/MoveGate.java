@@ -106,7 +106,9 @@ final class MoveGate {
 
   /** Returns whether a move may begin. Only a suspicion does not wait for the owner's speaker. */
   private boolean mayLeave(MoveReason reason, String owner) {
-    return isReachable(owner) || reason.harm() == MoveReason.Harm.KEEPS_CONNECTIONS;
+    return isReachable(owner)
+        || reason.harm() == MoveReason.Harm.KEEPS_CONNECTIONS
+        || reason == MoveReason.OWNER_NOT_READY;
   }
 
   private List<Effect> unaccepted(

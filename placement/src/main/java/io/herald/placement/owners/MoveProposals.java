@@ -161,7 +161,9 @@ final class MoveProposals {
           address.eligibleNodes().best().stream().filter(node -> !node.frozenRules()).toList();
       return Optional.of(
           new Proposal(
-              MoveReason.OWNER_SUSPECTED,
+              health.hasCurrentRules(owner, address.address()) && health.isNotReady(owner)
+                  ? MoveReason.OWNER_NOT_READY
+                  : MoveReason.OWNER_SUSPECTED,
               successors(address, targets),
               true,
               node -> explanations.chosen(address, node)));

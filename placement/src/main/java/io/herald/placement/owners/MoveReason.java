@@ -12,11 +12,14 @@ enum MoveReason {
   /** The Service no longer answers the speakers' probes through the owner. */
   NO_ANSWER(Harm.KEEPS_CONNECTIONS),
 
-  /**
-   * The owner's Node is not Ready, or the rules of its service proxy may be outdated. It may well
-   * still forward.
-   */
+  /** The rules of the owner's service proxy may be outdated. It may well still forward. */
   OWNER_SUSPECTED(Harm.KEEPS_CONNECTIONS),
+
+  /**
+   * The owner's Node is not Ready. That says little about its traffic, and happens to healthy nodes
+   * after an outage of the API server.
+   */
+  OWNER_NOT_READY(Harm.NONE),
   /**
    * The pods were lost with their node, and their successors are ready. Without the node rules,
    * only a move resets the connections that the owner still sends to the old pods.

@@ -59,7 +59,7 @@ final class Exceptions {
       record(lackedPod, host, service.local && !service.hasReadyPodOn(host));
       record(excluded, host, host.excluded);
       record(lackedSpeaker, host, !host.speakerRuns || host.presence != Host.Presence.REACHABLE);
-      record(suspected, host, host.cutOff || host.readyUnknown || host.proxyDown);
+      record(suspected, host, host.cutOff || host.proxyDown);
       record(proxyDead, host, host.proxyDown && cluster.now - host.proxyStoppedAt >= DEAD_PROXY);
       record(preferred, host, service.preferredNode.orElse(null) == host);
     }
