@@ -209,7 +209,7 @@ class UnhealthyNodesTest {
   @CsvSource({
     "not Ready, TCP,  true,  b took over from a",
     "not Ready, TCP,  false, 'stays on a, whose Node is not Ready, because the node may still forward, and moving cuts'",
-    "not Ready, UDP,  false, b took over from a",
+    "not Ready, UDP,  true,  'stays on a, whose Node is not Ready, because the node may still forward, and UDP'",
     "not Ready, SCTP, true,  'stays on a, whose Node is not Ready, because the node may still forward, and SCTP'",
     "no answer, TCP,  true,  b took over from a",
     "no answer, TCP,  false, 'stays on a, through which the Service does not answer, because'",
