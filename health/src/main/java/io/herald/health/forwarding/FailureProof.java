@@ -50,8 +50,14 @@ final class FailureProof {
   private OptionalLong attemptedAt = OptionalLong.empty();
   private boolean connecting;
 
-  /** True once a connection has succeeded. Until then, a firewall may forbid them. */
   private boolean hasConnected;
+
+  /**
+   * How many connections have failed while the node was not suspected, before any has succeeded.
+   * Repeated failures mean that a firewall forbids them, so they confirm nothing. The first does
+   * not, because a speaker that starts on a broken node learns of the suspicion only later.
+   */
+  private int unexplainedFailures;
 
   private boolean cannotConnect;
   private OptionalLong suspectedSince = OptionalLong.empty();
@@ -91,7 +97,9 @@ final class FailureProof {
   void recordConnection(boolean accepted) {
     connecting = false;
     hasConnected |= accepted;
-    cannotConnect = hasConnected && !accepted && suspectedSince.isPresent();
+    unexplainedFailures += hasConnected || suspectedSince.isPresent() ? 0 : 1;
+    cannotConnect =
+        !accepted && suspectedSince.isPresent() && (hasConnected || unexplainedFailures < 2);
   }
 
   /**

@@ -235,9 +235,11 @@ final class Findings {
 
   private boolean isSilent(ProbeRoute route) {
     ProbeHistory history = histories.get(route);
-    return route.apiServer()
-        ? history.isSilentFor(NODE_SILENCE, NODE_MISSES)
-        : history.isSilentFor(SERVICE_SILENCE);
+    Duration time = route.apiServer() ? NODE_SILENCE : SERVICE_SILENCE;
+    // A route that keeps losing half of its probes often misses a few in a row by chance.
+    return route.apiServer() && !history.isErratic()
+        ? history.isSilentFor(time, NODE_MISSES)
+        : history.isSilentFor(time);
   }
 
   /**

@@ -55,6 +55,7 @@ class FailureProofTest {
     proof.update(topology(passedBefore), false, false, 0);
     assertThat(proof.startConnection(topology(passedBefore), 0)).hasSize(1);
     proof.recordConnection(connectedBefore);
+    proof.recordConnection(connectedBefore);
 
     int elapsed = 0;
     for (; elapsed < NEVER; elapsed++) {

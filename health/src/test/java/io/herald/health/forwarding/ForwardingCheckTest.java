@@ -422,6 +422,7 @@ class ForwardingCheckTest {
     @ValueSource(ints = {2, 3})
     void withoutMasquerading_theResultIsUnknown_atTheRestingRate(int apiServers) {
       SimulatedLan lan = new SimulatedLan(apiServers, 1);
+      lan.onlyProbesAreLost = true;
       lan.network =
           drops((via, address) -> address.equals(API) && lan.random.nextInt(apiServers) > 0);
       lan.run(20).sent = 0;
@@ -435,6 +436,7 @@ class ForwardingCheckTest {
 
       lan.network = HEALTHY;
       assertThat(lan.run(20).names).map(lan::result).containsOnly(Result.WORKS);
+      lan.onlyProbesAreLost = false;
       lan.network = dropsThrough("n1");
       assertThat(lan.run(5).failures()).containsOnlyKeys("n1");
     }

@@ -145,7 +145,7 @@ final class SimulatedLan {
         tick();
       }
       if (!check.startConnection(now).isEmpty()) {
-        check.connected(onlyProbesAreLost || network.replier(name, name, API).isPresent(), now);
+        check.connected(onlyProbesAreLost || forwardsToApiServer(), now);
       }
       SpeakerReport report = bareReport(name).withChecks(check.failure(), check.report(now));
       if (!report.equals(reported)) {
@@ -153,6 +153,13 @@ final class SimulatedLan {
         everMoved.addAll(report.checks().servedElsewhere().keySet());
         publish(report);
       }
+    }
+
+    private boolean forwardsToApiServer() {
+      return network
+          .replier(name, name, API)
+          .filter(node -> node.equals(name) || node.equals(ROUTER))
+          .isPresent();
     }
 
     private void tick() {
