@@ -44,6 +44,7 @@ import io.herald.health.probe.TcpProbe;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.report.TakeoverHarm;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.runtime.threads.Threads;
 import java.net.InetSocketAddress;
@@ -225,7 +226,14 @@ public final class DeadNodes {
 
   private void onView(ViewPublished published) {
     NodeView before = view;
-    view = published.view();
+    NodeView next = published.view();
+    ClusterState cluster = setup.cluster();
+    // The vote waits as long as a takeover of the node's addresses does. With policy Local, marking
+    // its pods would move an
+    // address and cut its connections, however briefly the node was silent.
+    view =
+        next.awaitingUnproven(
+            node -> TakeoverHarm.cutsAnyOf(node, cluster.plan(), cluster.speakers(), next::mayRun));
     apply(new NodesChanged(before));
   }
 

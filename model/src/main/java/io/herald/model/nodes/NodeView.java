@@ -96,6 +96,13 @@ public record NodeView(
     return new NodeView(nodes, watched, failures, next, awaited, unproven);
   }
 
+  /** Returns a view in which those unproven nodes that match the predicate are awaited too. */
+  public NodeView awaitingUnproven(Predicate<String> wanted) {
+    Set<String> all = new HashSet<>(awaited);
+    unproven.stream().filter(wanted).forEach(all::add);
+    return new NodeView(nodes, watched, failures, speakerless, all, unproven);
+  }
+
   /** Returns the sorted names of the nodes that run no speaker and match the predicate. */
   public Set<String> speakerless(Predicate<SpeakerlessNode> wanted) {
     return speakerless.keySet().stream()

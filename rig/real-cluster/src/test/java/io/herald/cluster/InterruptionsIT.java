@@ -153,14 +153,6 @@ class InterruptionsIT extends TrafficFixture {
     assertThat(marks).isBetween(1L, 5L);
   }
 
-  private long markedPods() {
-    return cluster.nodes().stream()
-        .flatMap(node -> SpeakerExpectations.ask(node, "/metrics").lines())
-        .filter(line -> line.startsWith("herald_withdrawn_pods_total "))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .sum();
-  }
-
   /** Calico's eBPF data plane translates only the connections that it has seen begin. */
   @Test
   @Order(6)

@@ -267,6 +267,7 @@ abstract class TrafficFixture {
                 assertThat(command("explain cluster"))
                     .contains("waits 5 s, because it cuts TCP connections"));
     assertThat(command("status")).contains("waits 5 s");
+    long marked = markedPods();
     for (int millis : times) {
       assertSurvive(
           "%s, the announcing node is silent for %d ms".formatted(where, millis),
@@ -277,6 +278,18 @@ abstract class TrafficFixture {
           () -> unplug(a, millis));
       assertThat(announcers()).containsExactly(a);
     }
+    assertThat(markedPods())
+        .as("marks, which would move an address with policy Local")
+        .isEqualTo(marked);
+  }
+
+  /** Returns how many pods the speakers have marked as not ready. */
+  long markedPods() {
+    return cluster.nodes().stream()
+        .flatMap(node -> SpeakerExpectations.ask(node, "/metrics").lines())
+        .filter(line -> line.startsWith("herald_withdrawn_pods_total "))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
   }
 
   void setPorts(String state, Node... nodes) {
