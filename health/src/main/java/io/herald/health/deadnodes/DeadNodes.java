@@ -229,8 +229,7 @@ public final class DeadNodes {
     NodeView next = published.view();
     ClusterState cluster = setup.cluster();
     // The vote waits as long as a takeover of the node's addresses does. With policy Local, marking
-    // its pods would move an
-    // address and cut its connections, however briefly the node was silent.
+    // its pods would move an address and cut its connections, however briefly the node was silent.
     view =
         next.awaitingUnproven(
             node -> TakeoverHarm.cutsAnyOf(node, cluster.plan(), cluster.speakers(), next::mayRun));

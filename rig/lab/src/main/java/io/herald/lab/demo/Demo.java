@@ -47,6 +47,9 @@ final class Demo {
   /** Every request that is sent later than this after the power-off must succeed. */
   private static final double USERS_LIMIT_MILLIS = 5000;
 
+  /** How long a takeover waits where the node rules do not work. Both limits count from then. */
+  private static final long PROOF_MILLIS = 5000;
+
   private final Lab lab;
   private final Narrator narrator;
   private final Expectations expect;
@@ -61,9 +64,9 @@ final class Demo {
     formCluster();
     service();
     interruption("192.168.1.210");
-    failover("192.168.1.210");
+    failover("192.168.1.210", 1);
     ipv6();
-    failover("fd00:192:168:1::210");
+    failover("fd00:192:168:1::210", 2);
     dualStack();
   }
 
@@ -111,9 +114,7 @@ final class Demo {
     var owner = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     narrator.step(
         "Pull the cable of " + owner + " for a moment, while a client has connections open");
-    var problem =
-        Json.text(
-            Json.read(SpeakerExpectations.ask(owner, "/state?section=rings")), "rings", "problem");
+    var problem = rulesProblem(owner);
     if (!problem.isEmpty()) {
       narrator.say("This step is skipped, because the node rules do not work here: %s", problem);
       return;
@@ -136,23 +137,38 @@ final class Demo {
     }
   }
 
-  private void failover(String address) {
+  /** Returns why the node rules do not work on a node, or an empty string if they do. */
+  private static String rulesProblem(Node node) {
+    return Json.text(
+        Json.read(SpeakerExpectations.ask(node, "/state?section=rings")), "rings", "problem");
+  }
+
+  private void failover(String address, int families) {
     expect.awaitStandbys(address);
     var victim = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
+    boolean hasRules = rulesProblem(victim).isEmpty();
+    if (hasRules) {
+      // A standby takes over at once only after it has verified the rules of the address's family.
+      expect.awaitRings(families);
+    }
+    long wait = hasRules ? 0 : PROOF_MILLIS;
     narrator.step(
         "Power off " + victim + ", which answers for " + address + " and has one of its pods");
+    if (!hasRules) {
+      narrator.say("Without the node rules, the takeover waits 5 s for the node to come back.");
+    }
     long since = System.nanoTime();
     var requests = lab.client().start(ProbeSpec.tcp(address, PORT));
     var questions = lab.client().start(ProbeSpec.neighbor(address));
     lab.client().whoHas(address, Duration.ofMillis(500));
     long off = lab.powerOff(victim);
     var newOwner = OwnerFailure.awaitTakeover(lab, address, victim);
-    Sleep.until(off + AFTERWARDS.toNanos());
+    Sleep.until(off + AFTERWARDS.plusMillis(wait).toNanos());
     double gap = questions.stop().longestGapMillis();
     var answers = lab.client().answers(address, since);
-    reportAddress(
-        newOwner, answers, PowerOffReport.of(answers, gap, victim.host().addresses().mac(), off));
-    reportRequests(requests.stop(), off);
+    var powerOff = PowerOffReport.of(answers, gap, victim.host().addresses().mac(), off);
+    reportAddress(newOwner, answers, powerOff, wait + OUTAGE_LIMIT_MILLIS);
+    reportRequests(requests.stop(), off, wait + USERS_LIMIT_MILLIS);
     narrator.kubectl(lab, "get", "svc");
 
     narrator.say("Power on %s.", victim);
@@ -162,7 +178,8 @@ final class Demo {
     narrator.say("It is back; %s stays with %s.", address, newOwner);
   }
 
-  private void reportAddress(Node newOwner, AnswerReport answers, PowerOffReport powerOff) {
+  private void reportAddress(
+      Node newOwner, AnswerReport answers, PowerOffReport powerOff, double limitMillis) {
     narrator.say(
         "%s answers now. The address was away for %.0f ms, as a client saw it that asked for it"
             + " every 5 ms.",
@@ -176,13 +193,13 @@ final class Demo {
               + " dead node's MAC address for %.0f ms.",
           newOwner, powerOff.staleMillis());
     }
-    if (powerOff.outageMillis() > OUTAGE_LIMIT_MILLIS) {
+    if (powerOff.outageMillis() > limitMillis) {
       throw new LabException(
           "the address was dark for " + Math.round(powerOff.outageMillis()) + " ms");
     }
   }
 
-  private void reportRequests(ProbeResult requests, long off) {
+  private void reportRequests(ProbeResult requests, long off, double limitMillis) {
     double lastLost = Math.max(0, (requests.lastLost() - off) / 1e6);
     narrator.say(
         "A client that opened the page every 5 ms lost %d of %d requests%s.",
@@ -194,7 +211,7 @@ final class Demo {
                 Locale.ROOT,
                 ", the last one %.1f s after the power went; all later ones arrived",
                 lastLost / 1000));
-    if (lastLost > USERS_LIMIT_MILLIS) {
+    if (lastLost > limitMillis) {
       throw new LabException("Services still send connections to the pod of the dead node");
     }
   }
