@@ -54,8 +54,9 @@ final class FailureProof {
 
   /**
    * How many connections have failed while the node was not suspected, before any has succeeded.
-   * Repeated failures mean that a firewall forbids them, so they confirm nothing. The first does
-   * not, because a speaker that starts on a broken node learns of the suspicion only later.
+   * Repeated failures mean that a firewall forbids them, so they confirm nothing. A single failure
+   * is not enough to assume a firewall, because a speaker that starts on a broken node learns of
+   * the suspicion only later.
    */
   private int unexplainedFailures;
 

@@ -23,7 +23,7 @@ record Visitor(ServicePort port, Kind kind, List<Node> nodes, BooleanSupplier st
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /** How long an answer may take. TCP retransmits a request for the sixth time after 13 s. */
-  private static final Duration PATIENCE = Duration.ofSeconds(16);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(16);
 
   /** The twin has gone on if it gets this many more answers after its client has broken. */
   private static final int FURTHER_ANSWERS = 4;
@@ -78,7 +78,7 @@ record Visitor(ServicePort port, Kind kind, List<Node> nodes, BooleanSupplier st
     }
     Sleep.during(PAUSE);
     working.forEach(Party::ask);
-    var deadline = Instant.now().plus(PATIENCE);
+    var deadline = Instant.now().plus(ANSWER_TIMEOUT);
     while (working.stream().anyMatch(Party::waits) && Instant.now().isBefore(deadline)) {
       working.stream().filter(Party::waits).forEach(Party::poll);
     }
