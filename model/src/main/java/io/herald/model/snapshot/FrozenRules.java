@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * The forwarding rules of a node whose service proxy is down. For an address that is in neither
- * set, the node has no rules, or they have been outdated for too long.
+ * set, the node has no rules, or they have made clients fail for too long.
  *
  * @param current the Service addresses for which the rules count as correct
  * @param doubtful the Service addresses for which the rules may be outdated, but may well still

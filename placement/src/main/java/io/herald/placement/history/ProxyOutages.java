@@ -9,17 +9,16 @@ import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Tracks the nodes whose service proxy is down. Such a node goes on forwarding with the rules that
  * its proxy wrote last. They count as outdated for a Service once that Service or its endpoints
- * have changed in any way. Not thread-safe; times are those of {@link System#nanoTime}.
+ * have changed in any way, and as broken if the change makes clients fail. Not thread-safe; times
+ * are those of {@link System#nanoTime}.
  */
 final class ProxyOutages {
 
@@ -36,10 +35,10 @@ final class ProxyOutages {
   static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
   /**
-   * How long rules may be outdated before their address moves at any cost. A proxy whose new image
+   * How long rules may be broken before their address moves at any cost. A proxy whose new image
    * has to be pulled is usually back within this time.
    */
-  static final Duration OUTDATED_TIMEOUT = Duration.ofSeconds(60);
+  static final Duration BROKEN_TIMEOUT = Duration.ofSeconds(60);
 
   /** An address that a proxy forwards to a Service, which is identified by its UID. */
   private record Rule(ServiceKey service, String uid, IpAddress address) {}
@@ -48,10 +47,21 @@ final class ProxyOutages {
    * One outage of a node's proxy. It outlasts a restart of the node's speaker, since that does not
    * update the proxy's rules.
    *
+   * @param syncedAt the time before which the proxy has seen all changes
+   * @param noticed the Services at the time when the outage was noticed
+   * @param brokenEarly the Services whose rules broke between these two times, unless the proxy
+   *     still saw the change
    * @param rules the rules that the node may have, because they existed when the outage was noticed
    * @param outdatedSince the time since which the rules of each Service have counted as outdated
+   * @param brokenSince the time since which they have been broken without a pause
    */
-  private record Outage(Set<Rule> rules, Map<ServiceKey, Long> outdatedSince) {}
+  private record Outage(
+      long syncedAt,
+      ClusterSnapshot noticed,
+      Set<ServiceKey> brokenEarly,
+      Set<Rule> rules,
+      Map<ServiceKey, Long> outdatedSince,
+      Map<ServiceKey, Long> brokenSince) {}
 
   private final Map<String, Outage> outages = new HashMap<>();
 
@@ -60,6 +70,9 @@ final class ProxyOutages {
 
   /** The time of each Service's last change. The first snapshot counts as a change of all. */
   private final Map<ServiceKey, Long> changedAt = new HashMap<>();
+
+  /** The time of each Service's last change that breaks older rules. */
+  private final Map<ServiceKey, Long> brokenAt = new HashMap<>();
 
   private Optional<ClusterSnapshot> last = Optional.empty();
 
@@ -73,96 +86,89 @@ final class ProxyOutages {
     if (proxies.healthy().isEmpty()) {
       // The waits start again when the first proxy recovers. Otherwise its node would get all
       // addresses, although the other proxies are about to recover too.
-      outages.values().forEach(outage -> outage.outdatedSince().clear());
+      for (Outage outage : outages.values()) {
+        outage.outdatedSince().clear();
+        outage.brokenSince().clear();
+      }
     }
 
     Map<String, FrozenRules> frozen = new HashMap<>();
     unconfirmedSince.forEach(
         (node, since) -> {
           if (proxies.down().containsKey(node)) {
-            Set<Rule> rules = rules(snapshot);
-            Outage outage =
-                outages.computeIfAbsent(
-                    node, unused -> new Outage(new HashSet<>(rules), new HashMap<>()));
-            // The rules that a proxy has left for a deleted Service do not work for the next
-            // Service that gets its address.
-            outage.rules().retainAll(rules);
-            outage.outdatedSince().keySet().retainAll(snapshot.services().keySet());
-            frozen.put(node, judge(outage, rules, since - DETECTION_TIME.toNanos(), now));
+            Outage outage = outages.computeIfAbsent(node, unused -> begin(snapshot, since));
+            frozen.put(node, judge(node, outage, snapshot, now));
           }
         });
     return frozen;
   }
 
-  /** Sorts the rules of a proxy that has seen all changes before {@code syncedAt}. */
-  private FrozenRules judge(Outage outage, Set<Rule> wanted, long syncedAt, long now) {
-    Map<IpAddress, Long> outdatedFor = new HashMap<>();
-    for (Rule rule : wanted) {
-      if (changedAt.getOrDefault(rule.service(), now) - syncedAt >= 0) {
-        outage.outdatedSince().putIfAbsent(rule.service(), now);
-      }
-      outdatedFor.merge(
-          rule.address(),
-          now - outage.outdatedSince().getOrDefault(rule.service(), now),
-          Math::max);
-    }
+  private Outage begin(ClusterSnapshot snapshot, long unconfirmedSince) {
+    long syncedAt = unconfirmedSince - DETECTION_TIME.toNanos();
+    return new Outage(
+        syncedAt,
+        snapshot,
+        brokenAt.keySet().stream()
+            .filter(service -> brokenAt.getOrDefault(service, syncedAt) - syncedAt >= 0)
+            .collect(Collectors.toSet()),
+        new HashSet<>(rules(snapshot)),
+        new HashMap<>(),
+        new HashMap<>());
+  }
 
-    outdatedFor
-        .keySet()
-        .retainAll(outage.rules().stream().map(Rule::address).collect(Collectors.toSet()));
-
+  private FrozenRules judge(String node, Outage outage, ClusterSnapshot snapshot, long now) {
+    // The rules that a proxy has left for a deleted Service do not work for the next Service that
+    // gets its address.
+    outage.rules().retainAll(rules(snapshot));
+    outage.outdatedSince().keySet().retainAll(snapshot.services().keySet());
+    outage.brokenSince().keySet().retainAll(snapshot.services().keySet());
     Set<IpAddress> current = new HashSet<>();
-    Set<IpAddress> doubtful = new HashSet<>();
-    outdatedFor.forEach(
-        (address, nanos) -> {
-          if (nanos < GRACE_PERIOD.toNanos()) {
-            current.add(address);
-          } else if (nanos < OUTDATED_TIMEOUT.toNanos()) {
-            doubtful.add(address);
-          }
-        });
+    outage.rules().forEach(rule -> current.add(rule.address()));
+    Set<IpAddress> doubtful = new HashSet<>(current);
+    for (Service service : snapshot.services().values()) {
+      ServiceKey key = service.key();
+      if (changedAt.getOrDefault(key, now) - outage.syncedAt() < 0) {
+        continue;
+      }
+      if (now - outage.outdatedSince().computeIfAbsent(key, unused -> now)
+          >= GRACE_PERIOD.toNanos()) {
+        ProxyChange.addresses(service).forEach(current::remove);
+      }
+      if (!outage.brokenEarly().contains(key)
+          && ProxyChange.of(service, outage.noticed(), snapshot, Optional.of(node))
+              != ProxyChange.BREAKS_RULES) {
+        outage.brokenSince().remove(key);
+      } else if (now - outage.brokenSince().computeIfAbsent(key, unused -> now)
+          >= BROKEN_TIMEOUT.toNanos()) {
+        ProxyChange.addresses(service).forEach(doubtful::remove);
+      }
+    }
+    doubtful.removeAll(current);
     return new FrozenRules(current, doubtful);
   }
 
   private void recordChanges(ClusterSnapshot snapshot, long now) {
     changedAt.keySet().retainAll(snapshot.services().keySet());
+    brokenAt.keySet().retainAll(snapshot.services().keySet());
     for (Service service : snapshot.services().values()) {
-      if (last.isEmpty() || hasChanged(service, last.get(), snapshot)) {
+      ProxyChange change =
+          last.map(before -> ProxyChange.of(service, before, snapshot, Optional.empty()))
+              .orElse(ProxyChange.OUTDATES_RULES);
+      if (change != ProxyChange.NONE) {
         changedAt.put(service.key(), now);
+      }
+      if (change == ProxyChange.BREAKS_RULES) {
+        brokenAt.put(service.key(), now);
       }
     }
     last = Optional.of(snapshot);
-  }
-
-  private static boolean hasChanged(
-      Service service, ClusterSnapshot before, ClusterSnapshot after) {
-    Service old = before.services().get(service.key());
-    return old == null
-        || (!old.equals(service) && !proxiedFields(old).equals(proxiedFields(service)))
-        || !before.endpointsOf(service.key()).equals(after.endpointsOf(service.key()));
-  }
-
-  /** Returns the fields from which a proxy writes its rules. Target ports are in the endpoints. */
-  private static List<Object> proxiedFields(Service service) {
-    return List.of(
-        service.uid(),
-        addresses(service),
-        service.clusterIps(),
-        service.exposure(),
-        service.localTrafficOnly(),
-        service.clientAffinity(),
-        service.prefersSameNode());
-  }
-
-  private static List<IpAddress> addresses(Service service) {
-    return Stream.concat(service.ingress().stream(), service.externalIps().stream()).toList();
   }
 
   private static Set<Rule> rules(ClusterSnapshot snapshot) {
     return snapshot.services().values().stream()
         .flatMap(
             service ->
-                addresses(service).stream()
+                ProxyChange.addresses(service).stream()
                     .map(address -> new Rule(service.key(), service.uid(), address)))
         .collect(Collectors.toSet());
   }

@@ -80,7 +80,7 @@ public final class NodeHealth {
 
   /**
    * Returns the nodes that count as unable to forward the address. Their service proxy went down
-   * before a Service got the address, or their rules for it have been outdated for too long.
+   * before a Service got the address, or their rules for it have been broken for too long.
    */
   public Set<String> withoutRulesFor(IpAddress address) {
     return frozenRules.keySet().stream()

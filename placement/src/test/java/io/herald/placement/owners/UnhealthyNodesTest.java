@@ -268,7 +268,15 @@ class UnhealthyNodesTest {
     "the others recover a moment early, false, +12 -13 =13*20 -13*3,  a",
     "the allocator has no history,      true,  -12*2,                 b",
     "the proxy restarts slowly,         false, +12 -12 -123*12 +123,  a",
-    "the proxy stays down,              false, +12 -12 -123*13,       b",
+    "it stays down and a pod is added,  false, +12 -12 -123*30,       a",
+    "that pod is removed again,         false, +12 -12 -123 -12*30,   a",
+    "a pod is unready for a moment,     false, +12 -12 -1*4 -12*30,   a",
+    "a new allocator has no proof,      false, -12*30,                a",
+    "a pod is replaced and it is back,  false, +12 -12 -13*12 +13,    a",
+    "a pod is replaced for good,        false, +12 -12 -13*13,        b",
+    "that was before we noticed,        false, +12 +13 -13*13,        b",
+    "the last pod to come leaves,       false, +12 +123 -123 -12*13,  b",
+    "the port changes for good,         false, +12 -12 -12p*13,       b",
   })
   void ownerWhoseProxyIsDown_losesTheAddress_whenItsRulesAreOutdated(
       String name, boolean rules, String steps, String owner) {
