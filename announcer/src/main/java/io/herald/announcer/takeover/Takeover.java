@@ -247,8 +247,7 @@ public final class Takeover {
         && switch (situation.status(node)) {
           case UP -> true;
           // A speaker whose pod is being replaced still accepts an address that the plan gives it.
-          // Taking
-          // that back would leave the address on a node that may have lost its pods.
+          // Taking that back would leave the address on a node that may have lost its pods.
           case LEAVING -> node.equals(owner()) && situation.ownEpoch() <= assignment.epoch();
           case SPEAKER_DOWN -> node.equals(owner()) && !isAnswering();
           case UNKNOWN -> node.equals(owner());
