@@ -19,6 +19,8 @@ final class EndpointHistory implements AutoCloseable {
   private static final String SLICES =
       "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
 
+  private static final String HERALDS_MARK = "HeraldNodeIsSilent";
+
   private record Key(String service, String pod, String node) {
     Endpoint between(Instant ready, Instant withdrawn) {
       return new Endpoint(service, pod, node, ready, withdrawn);
@@ -28,6 +30,10 @@ final class EndpointHistory implements AutoCloseable {
   private final Opened watches = new Opened();
   private final Map<String, JsonNode> slices = new HashMap<>();
   private final Set<String> readyPods = new HashSet<>();
+
+  /** The pods that Kubernetes' node controller, and not Herald, has last marked as not ready. */
+  private final Set<String> markedByKubernetes = new HashSet<>();
+
   private final Map<Key, Instant> readySince = new HashMap<>();
   private final List<Endpoint> past = new ArrayList<>();
 
@@ -37,7 +43,7 @@ final class EndpointHistory implements AutoCloseable {
     // These pods have been ready since before the step.
     readySince.replaceAll((key, now) -> Instant.EPOCH);
     watches.add(api.watch(SLICES, Selection.ALL, this::onSlice));
-    var fields = Selection.of("metadata name", "status containerStatuses");
+    var fields = Selection.of("metadata name", "status containerStatuses", "status conditions");
     watches.add(api.watch(Applications.PODS, fields, this::onPod));
   }
 
@@ -57,10 +63,22 @@ final class EndpointHistory implements AutoCloseable {
     var name = Json.text(pod, "metadata", "name");
     if (!change.equals("DELETED") && pod.at("/status/containerStatuses/0/ready").asBoolean()) {
       readyPods.add(name);
+      pod.at("/status/conditions").forEach(condition -> recordMark(name, condition));
     } else {
       readyPods.remove(name);
     }
     update();
+  }
+
+  private void recordMark(String pod, JsonNode condition) {
+    if (Json.text(condition, "type").equals("Ready")
+        && Json.text(condition, "status").equals("False")) {
+      if (Json.text(condition, "reason").equals(HERALDS_MARK)) {
+        markedByKubernetes.remove(pod);
+      } else {
+        markedByKubernetes.add(pod);
+      }
+    }
   }
 
   private void update() {
@@ -80,7 +98,11 @@ final class EndpointHistory implements AutoCloseable {
       var service = Json.text(slice, "metadata", "labels", "kubernetes.io/service-name");
       for (var endpoint : slice.path("endpoints")) {
         var pod = Json.text(endpoint, "targetRef", "name");
-        if (readyPods.contains(pod) && !endpoint.at("/conditions/terminating").asBoolean()) {
+        boolean withdrawn =
+            endpoint.at("/conditions/terminating").asBoolean()
+                || (markedByKubernetes.contains(pod)
+                    && !endpoint.at("/conditions/ready").asBoolean());
+        if (readyPods.contains(pod) && !withdrawn) {
           keys.add(new Key(service, pod, Json.text(endpoint, "nodeName")));
         }
       }

@@ -17,6 +17,8 @@ public record Event(Type type, String subject, Instant from, Instant until) {
     SILENT,
     /** The proxy of this node was paused. */
     PROXY_PAUSED,
+    /** The API server was away, or the proxies had not reconnected to it. It has no subject. */
+    API_AWAY,
     /** The speaker or the kubelet of this node was paused. */
     PAUSED
   }

@@ -42,7 +42,7 @@ public record Observation(
 
   /**
    * A period in which a pod belonged to a Service, was not terminating, and was ready according to
-   * its kubelet. A mark that Herald puts on the pod does not end the period.
+   * Kubernetes. A mark that Herald puts on the pod does not end the period.
    *
    * @param withdrawn the end of the period, or {@link #NEVER} if the step ended first
    */

@@ -46,7 +46,10 @@ public record Outage(ServicePort port, String workingNode, Instant from, Instant
       if (probe.answered()) {
         owner = probe.owner();
       }
-      if (probe.answered() || moveMayWait(probe, owner, seen) || aReadyPodIsDeaf(probe, seen)) {
+      if (probe.answered()
+          || moveMayWait(probe, owner, seen)
+          || aReadyPodIsDeaf(probe, seen)
+          || onlyOutdatedRulesWork(probe, seen)) {
         workingSince.clear();
         continue;
       }
@@ -83,6 +86,15 @@ public record Outage(ServicePort port, String workingNode, Instant from, Instant
             pod ->
                 happens(Type.BUSY, Optional.of(pod.pod()), probe, seen)
                     || (affinity && happens(Type.SILENT, Optional.of(pod.node()), probe, seen)));
+  }
+
+  /**
+   * Returns whether Kubernetes has withdrawn all pods, which it can do to those of a healthy node
+   * after an outage of the API server. A node port then works only until its proxy has reconnected.
+   */
+  private static boolean onlyOutdatedRulesWork(Probe probe, Observation seen) {
+    return happens(Type.API_AWAY, Optional.empty(), probe, seen)
+        && seen.endpointsOf(probe.port()).stream().noneMatch(pod -> pod.isReadyAt(probe.begun()));
   }
 
   /** An unknown subject matches every event of the type. */

@@ -172,7 +172,7 @@ public final class Week {
       case PAUSE_KUBELET -> faults.pauseKubelet(node(action));
       case PAUSE_PROXY -> faults.pauseProxy(node(action));
       case DROP_PROBES -> faults.dropProbes(node(action));
-      case API_AWAY -> stopTheApiServer();
+      case API_AWAY -> events.add(Event.during(Type.API_AWAY, "", this::stopTheApiServer));
     }
   }
 

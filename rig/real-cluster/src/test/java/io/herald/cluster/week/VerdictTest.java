@@ -193,6 +193,8 @@ class VerdictTest {
           a busy pod is still ready          | +bbbbbbbbbbbbbb+                | AFFINITY | true  | 53        | BUSY own 50 70       | false
           a busy pod is no longer ready      | +bbbbbbbbbbbbbb+                | AFFINITY | true  | 51        | BUSY own 48 70       | true
           affinity to a pod on a silent node | +bbbbbbbbbbbbbb+                | AFFINITY | true  |           | SILENT c 50 53       | false
+          no pod is ready after an outage    | +bbbbbbbbbbbbbb+                | TCP      | true  | 50        | API_AWAY - 0 60      | false
+          a pod is ready after an outage     | +bbbbbbbbbbbbbb+                | TCP      | true  |           | API_AWAY - 0 60      | true
           """)
   void address_mayFailForASecondLongerThanANodePort(
       String name,
