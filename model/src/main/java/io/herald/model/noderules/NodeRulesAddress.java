@@ -61,11 +61,11 @@ public record NodeRulesAddress(
   }
 
   /**
-   * Returns whether the pod is neither ready nor terminating. Such a pod may be starting or failing
-   * its readiness probe. It may also have completed, because Kubernetes can go on listing it.
+   * Returns whether the pod is listed as not ready. Such a pod may be starting, terminating or
+   * failing its readiness probe. It may also have ended, because Kubernetes can go on listing it.
    */
-  public boolean isFailing(IpAddress pod) {
-    return otherPods.isPresent() && otherPods.get().unready().contains(pod) && !isTerminating(pod);
+  public boolean isUnready(IpAddress pod) {
+    return otherPods.isPresent() && otherPods.get().unready().contains(pod);
   }
 
   /**

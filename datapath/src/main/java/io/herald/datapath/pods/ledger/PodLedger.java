@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link Sweep} finds the connections that this node has to the pods that may have ended.
  * Those are the pods that have left, even before the speaker started, and those that are
- * {@linkplain NodeRulesAddress#isFailing failing}. Such a pod is then checked for as long as it has
- * connections. Not thread-safe; times are those of {@link System#nanoTime}.
+ * {@linkplain NodeRulesAddress#isUnready not ready}. Such a pod is then checked for as long as it
+ * has connections. Not thread-safe; times are those of {@link System#nanoTime}.
  */
 public final class PodLedger {
 
@@ -187,7 +187,7 @@ public final class PodLedger {
                   .map(all -> all.contains(ip) ? Listing.NOT_READY : Listing.LEFT)
                   .orElse(Listing.UNKNOWN);
       pod.probed = after.probed();
-      if (listing != Listing.LEFT && !mayHaveCompleted(after, ip)) {
+      if (listing != Listing.LEFT && !mayHaveEnded(after, ip)) {
         pod.forgetConnections();
       }
       // Drop the record if its IP address may now belong to another pod.
@@ -209,7 +209,7 @@ public final class PodLedger {
       }
     }
     before.allPods().orElse(Set.of()).stream()
-        .filter(pod -> mayHaveCompleted(after, pod) && !before.isFailing(pod))
+        .filter(pod -> mayHaveEnded(after, pod) && !before.isUnready(pod))
         .forEach(pod -> schedule.recordDeparture(new ServicePod(address, pod), false, now));
     if (before.ports().isEmpty() && !after.ports().isEmpty()) {
       schedule.recordFirstReadyPod(now);
@@ -217,8 +217,8 @@ public final class PodLedger {
   }
 
   /** Returns whether a listed pod may have ended, and probes are allowed to find that out. */
-  private static boolean mayHaveCompleted(NodeRulesAddress entry, IpAddress pod) {
-    return entry.probed() && entry.isFailing(pod);
+  private static boolean mayHaveEnded(NodeRulesAddress entry, IpAddress pod) {
+    return entry.probed() && entry.isUnready(pod);
   }
 
   private PodRecord newRecord(String node, long now) {
@@ -517,8 +517,7 @@ public final class PodLedger {
         targets,
         decisions.deletions(),
         listed,
-        (address, pod) ->
-            current.containsKey(address) && mayHaveCompleted(current.get(address), pod),
+        (address, pod) -> current.containsKey(address) && mayHaveEnded(current.get(address), pod),
         now);
   }
 
@@ -552,8 +551,8 @@ public final class PodLedger {
     NodeRulesAddress entry = entries.get(key.address());
     boolean left =
         entry == null || entry.allPods().filter(all -> !all.contains(key.pod())).isPresent();
-    // Ignore a pod that has become ready or terminating while the sweep was running.
-    if (entry != null && !left && !mayHaveCompleted(entry, key.pod())) {
+    // Ignore a pod that has become ready while the sweep was running.
+    if (entry != null && !left && !mayHaveEnded(entry, key.pod())) {
       return;
     }
     Map<IpAddress, PodRecord> pods = recordsOf(key.address());

@@ -44,7 +44,7 @@ public final class Sweep {
   private final long startedAt;
   private final Map<PodPort, Evidence> deletions = new HashMap<>();
   private final Map<IpAddress, Set<IpAddress>> listedPods;
-  private final BiPredicate<IpAddress, IpAddress> mayHaveCompleted;
+  private final BiPredicate<IpAddress, IpAddress> mayHaveEnded;
   private final Map<ServicePod, Sample> found = new HashMap<>();
   private final Set<IpAddress> addressesInUse = new HashSet<>();
   private final Map<Reset, Integer> resets = new HashMap<>();
@@ -58,18 +58,18 @@ public final class Sweep {
    * @param deletions are applied only to the targets. A full sweep can take so long that the
    *     evidence would be outdated
    * @param listedPods the pods of each address for which the table lists them all
-   * @param mayHaveCompleted takes an address and a listed pod, and returns whether the pod may have
+   * @param mayHaveEnded takes an address and a listed pod, and returns whether the pod may have
    *     ended
    */
   Sweep(
       Set<IpAddress> targets,
       Set<Deletion> deletions,
       Map<IpAddress, Set<IpAddress>> listedPods,
-      BiPredicate<IpAddress, IpAddress> mayHaveCompleted,
+      BiPredicate<IpAddress, IpAddress> mayHaveEnded,
       long now) {
     this.targets = targets;
     this.listedPods = listedPods;
-    this.mayHaveCompleted = mayHaveCompleted;
+    this.mayHaveEnded = mayHaveEnded;
     startedAt = now;
     for (Deletion deletion : deletions) {
       if (targets.contains(deletion.pod().pod())) {
@@ -105,7 +105,7 @@ public final class Sweep {
       // An entry that is not translated belongs to a server on the node's own address.
       if (unlisted
           ? !flow.pod().equals(flow.destination())
-          : mayHaveCompleted.test(flow.destination(), flow.pod())) {
+          : mayHaveEnded.test(flow.destination(), flow.pod())) {
         collect(flow);
       }
     }

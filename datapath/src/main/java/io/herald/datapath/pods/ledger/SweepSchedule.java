@@ -75,7 +75,7 @@ public final class SweepSchedule {
   }
 
   /**
-   * Records that a pod has left an address, or has stopped being ready without terminating.
+   * Records that a pod has left an address, or has stopped being ready.
    *
    * @param interrupted whether the pod's node has been silent. Clients then retransmit to other
    *     nodes, which creates conntrack entries without a SYN

@@ -33,7 +33,8 @@ class PodLedgerTest {
           it has no successor          | ready= terminating=b1 +5 terminating= mute=b1 +3 ?entries=
           the table drops its address  | ready= terminating=b1 +5 table=absent mute=b1 +3 ?entries=
           it runs on for a while       | ready=c2 terminating=b1 +5 terminating= +600 ?entries=b1 mute=b1 +3 ?entries=
-          it is still listed           | ready=c2 terminating=b1 mute=b1 stalled=b1 +600 ?entries=b1
+          a slow kubelet still lists it | ready=c2 terminating=b1 mute=b1 +600 ?entries=b1 stalled=b1 +1 ?entries=
+          a terminating pod answers    | ready=c2 terminating=b1 stalled=b1 +600 ?entries=b1
           a completed pod stays listed | ready=c2 unready=b1 mute=b1 +600 ?entries=b1 stalled=b1 +1 ?entries=
           an unready pod answers       | ready=c2 unready=b1 stalled=b1 +600 ?entries=b1
           it is ready again            | ready=c2 unready=b1 mute=b1 +9 ready=b1,c2 unready= stalled=b1 +60 ?entries=b1
