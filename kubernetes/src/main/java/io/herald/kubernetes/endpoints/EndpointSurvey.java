@@ -60,17 +60,26 @@ final class EndpointSurvey {
           "metadata namespace",
           "metadata labels " + SERVICE_NAME,
           "metadata labels " + HEADLESS,
+          "ports name",
           "ports port",
           "endpoints hostname",
           "endpoints nodeName",
           "endpoints conditions",
           "endpoints targetRef");
 
-  private final String node;
-  private final Map<ObjectRef, Set<ServiceKey>> pods = new HashMap<>();
+  /**
+   * The pods of a Service that have the same ports. Only these can stand in for each other, because
+   * a Service can also select pods that lack its target ports, such as those of a job.
+   *
+   * @param ports a hash of the ports' names
+   */
+  private record PodGroup(ServiceKey service, long ports) {}
 
-  /** The {@linkplain Hashes#name hashes} of the other nodes with a serving pod, by Service. */
-  private final Map<ServiceKey, Set<Long>> elsewhere = new HashMap<>();
+  private final String node;
+  private final Map<ObjectRef, Set<PodGroup>> pods = new HashMap<>();
+
+  /** The {@linkplain Hashes#name hashes} of the other nodes with a serving pod, by group. */
+  private final Map<PodGroup, Set<Long>> elsewhere = new HashMap<>();
 
   private final Set<ServiceKey> dns = new HashSet<>();
 
@@ -104,8 +113,12 @@ final class EndpointSurvey {
     if (Json.child(metadata, "labels").has(HEADLESS)) {
       headless.add(service);
     }
+    long ports =
+        Json.objects(slice, "ports").stream()
+            .mapToLong(port -> Hashes.name("port " + Json.text(port, "name")))
+            .sum();
     for (JsonObject endpoint : Json.objects(slice, "endpoints")) {
-      add(service, endpoint);
+      add(new PodGroup(service, ports), endpoint);
     }
     while (totalBytes > MAX_BYTES) {
       leaveOut(Collections.max(bytesByNamespace.entrySet(), Map.Entry.comparingByValue()).getKey());
@@ -126,32 +139,33 @@ final class EndpointSurvey {
     totalBytes -= bytesByNamespace.getOrDefault(namespace, 0L);
     bytesByNamespace.remove(namespace);
     Predicate<ServiceKey> isLeftOut = service -> service.namespace().equals(namespace);
-    elsewhere.keySet().removeIf(isLeftOut);
+    elsewhere.keySet().removeIf(group -> isLeftOut.test(group.service()));
     dns.removeIf(isLeftOut);
     headless.removeIf(isLeftOut);
-    pods.values().forEach(services -> services.removeIf(isLeftOut));
+    pods.values().forEach(groups -> groups.removeIf(group -> isLeftOut.test(group.service())));
     pods.values().removeIf(Set::isEmpty);
     podsWithDnsName.retainAll(pods.keySet());
     unready.values().removeIf(isLeftOut);
   }
 
-  private void add(ServiceKey service, JsonObject endpoint) {
+  private void add(PodGroup group, JsonObject endpoint) {
     boolean isServing = isServing(Json.child(endpoint, "conditions"));
     String where = Json.text(endpoint, "nodeName");
     JsonObject target = Json.child(endpoint, "targetRef");
     if (!where.equals(node)) {
       if (isServing) {
-        Set<Long> nodes = elsewhere.computeIfAbsent(service, key -> new HashSet<>(4));
+        Set<Long> nodes = elsewhere.computeIfAbsent(group, key -> new HashSet<>(4));
         if (nodes.size() < MAX_NODES_PER_SERVICE && nodes.add(Hashes.name(where))) {
-          charge(service, BYTES_PER_ENTRY / 2);
+          charge(group.service(), BYTES_PER_ENTRY / 2);
         }
       }
     } else if (Json.text(target, "kind").equals("Pod")) {
-      add(service, pod(target), isServing, !Json.text(endpoint, "hostname").isEmpty());
+      add(group, pod(target), isServing, !Json.text(endpoint, "hostname").isEmpty());
     }
   }
 
-  private void add(ServiceKey service, ObjectRef pod, boolean isServing, boolean hasHostname) {
+  private void add(PodGroup group, ObjectRef pod, boolean isServing, boolean hasHostname) {
+    ServiceKey service = group.service();
     if (!(isServing ? pods : unready).containsKey(pod)) {
       charge(service, BYTES_PER_POD + 2L * (pod.namespace() + pod.name() + pod.uid()).length());
     }
@@ -159,7 +173,7 @@ final class EndpointSurvey {
       unready.putIfAbsent(pod, service);
       return;
     }
-    if (pods.computeIfAbsent(pod, key -> new HashSet<>(4)).add(service)) {
+    if (pods.computeIfAbsent(pod, key -> new HashSet<>(4)).add(group)) {
       charge(service, BYTES_PER_ENTRY / 2);
     }
     if (hasHostname && headless.contains(service)) {
@@ -195,7 +209,11 @@ final class EndpointSurvey {
    * headless Services are skipped, because their clients choose a pod themselves.
    */
   private Stream<ObjectRef> proxied() {
-    return pods.keySet().stream().filter(pod -> !headless.containsAll(pods.get(pod)));
+    return pods.keySet().stream().filter(pod -> !headless.containsAll(services(pod)));
+  }
+
+  private List<ServiceKey> services(ObjectRef pod) {
+    return pods.get(pod).stream().map(PodGroup::service).toList();
   }
 
   /** Returns the node's pods that are not serving. */
@@ -205,8 +223,8 @@ final class EndpointSurvey {
 
   /**
    * Returns the node's pods that can be marked as not ready, because each of their Services has a
-   * serving endpoint on a live node. The most urgent come first: those behind addresses that Herald
-   * announces, and then DNS servers, which every client in the cluster uses.
+   * serving endpoint with the same ports on a live node. The most urgent come first: those behind
+   * addresses that Herald announces, and then DNS servers, which every client in the cluster uses.
    *
    * <p>A pod with its own DNS name in a headless Service is included only if it is behind an
    * announced address. If the node was declared dead by mistake, resolvers would cache the missing
@@ -221,21 +239,21 @@ final class EndpointSurvey {
         .filter(pod -> !leftOut.contains(pod.namespace()))
         .filter(
             pod ->
-                !podsWithDnsName.contains(pod) || !Collections.disjoint(pods.get(pod), announced))
-        .filter(pod -> pods.get(pod).stream().allMatch(service -> isServed(service, silentNodes)))
+                !podsWithDnsName.contains(pod) || !Collections.disjoint(services(pod), announced))
+        .filter(pod -> pods.get(pod).stream().allMatch(group -> isServed(group, silentNodes)))
         .sorted(
-            Comparator.<ObjectRef>comparingInt(pod -> rank(pods.get(pod), announced))
+            Comparator.<ObjectRef>comparingInt(pod -> rank(services(pod), announced))
                 .thenComparing(ObjectRef::namespace)
                 .thenComparing(ObjectRef::name))
         .toList();
   }
 
-  private boolean isServed(ServiceKey service, Set<Long> silent) {
-    return elsewhere.getOrDefault(service, Set.of()).stream()
+  private boolean isServed(PodGroup group, Set<Long> silent) {
+    return elsewhere.getOrDefault(group, Set.of()).stream()
         .anyMatch(other -> !silent.contains(other));
   }
 
-  private int rank(Set<ServiceKey> services, Set<ServiceKey> announced) {
+  private int rank(List<ServiceKey> services, Set<ServiceKey> announced) {
     if (services.stream().anyMatch(announced::contains)) {
       return 0;
     }

@@ -125,6 +125,23 @@ class EndpointSurveyTest {
     assertThat(names(survey.expendable(Set.of(DEAD), announced))).containsExactly("c", "b", "a");
   }
 
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a job without the port  | null                              | false
+          another port only       | [{"name": "admin", "port": 9000}] | false
+          another target port     | [{"port": 8080}]                  | true
+          """)
+  void expendable_needsAnotherPodWithTheSamePorts(String what, String ports, boolean marked) {
+    String other = slice("web", 80, "b@one").replace("[{\"port\": 80}]", ports);
+
+    EndpointSurvey survey = survey(slice("web", 80, "a@dead"), other);
+
+    assertThat(survey.expendable(Set.of(DEAD), Set.of())).hasSize(marked ? 1 : 0);
+  }
+
   @Test
   void add_endpointWithoutAPodOrService_isSkipped() {
     EndpointSurvey survey =
