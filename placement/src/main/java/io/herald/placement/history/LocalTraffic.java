@@ -35,6 +35,12 @@ public final class LocalTraffic {
   static final Duration PROXY_TIMEOUT = Duration.ofSeconds(3);
 
   /**
+   * How long a kube-proxy may need to learn that its node has lost its last serving pod. If the pod
+   * is ready again within this time, that kube-proxy can still be about to drop the traffic.
+   */
+  static final Duration PROXY_LAG = Duration.ofSeconds(5);
+
+  /**
    * A health check that asks a node's kube-proxy whether it sends a Service's traffic to a local
    * pod.
    *
@@ -51,6 +57,12 @@ public final class LocalTraffic {
    * that pod is terminating.
    */
   private final Map<ServiceKey, Set<String>> servingNodes = new HashMap<>();
+
+  /**
+   * For each Service, the nodes that have just lost their last serving pod, with the time of the
+   * loss. A node is removed when its kube-proxy shows that it knows of that.
+   */
+  private final Map<ServiceKey, Map<String, Long>> unseenLosses = new HashMap<>();
 
   private final Map<ProxyCheck, Long> pendingChecks = new HashMap<>();
   private boolean initialized;
@@ -69,6 +81,9 @@ public final class LocalTraffic {
 
         local.add(service.key());
         Endpoints endpoints = snapshot.endpointsOf(service.key());
+        readyNodes.getOrDefault(service.key(), Set.of()).stream()
+            .filter(node -> !endpoints.servingNodes().contains(node))
+            .forEach(node -> lossesOf(service.key()).put(node, nanos));
         Set<String> ready = verified(readyNodes, service.key(), endpoints.readyNodes());
         verified(servingNodes, service.key(), endpoints.servingNodes());
         for (String node : endpoints.readyNodes()) {
@@ -87,10 +102,20 @@ public final class LocalTraffic {
     initialized = true;
     readyNodes.keySet().retainAll(local);
     servingNodes.keySet().retainAll(local);
+    unseenLosses.values().forEach(nodes -> nodes.values().removeIf(at -> !isRecent(at, nanos)));
+    unseenLosses.values().removeIf(Map::isEmpty);
     pendingChecks.keySet().retainAll(Set.copyOf(checks));
     return checks.stream()
         .filter(check -> pendingChecks.putIfAbsent(check, nanos) == null)
         .toList();
+  }
+
+  private Map<String, Long> lossesOf(ServiceKey service) {
+    return unseenLosses.computeIfAbsent(service, key -> new HashMap<>());
+  }
+
+  private static boolean isRecent(long lostAt, long nanos) {
+    return nanos - lostAt < PROXY_LAG.toNanos();
   }
 
   /**
@@ -143,11 +168,17 @@ public final class LocalTraffic {
     if (since == null) {
       return true;
     }
-    if (!serves && nanos - since < PROXY_TIMEOUT.toNanos()) {
+    Map<String, Long> losses = lossesOf(check.service());
+    if (!serves) {
+      losses.remove(check.node());
+    }
+    Long lostAt = losses.get(check.node());
+    boolean confirmed = serves && (lostAt == null || !isRecent(lostAt, nanos));
+    if (!confirmed && nanos - since < PROXY_TIMEOUT.toNanos()) {
       return false;
     }
     markVerified(check);
-    if (!serves) {
+    if (!confirmed) {
       // The node's kube-proxy has not reported its new pod in time, so the node is used anyway. Do
       // the same for the Service's other nodes that have waited at least as long. Otherwise this
       // node would briefly be the only usable one, and the address would move to it needlessly.

@@ -88,6 +88,29 @@ class LocalTrafficTest {
     assertThat(withoutUnverified(rollout)).isEqualTo(rollout.endpointsOf(LOCAL.key()));
   }
 
+  /** The pod on b is unready from the time 0. Each answer is + or -, and its time in seconds. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "kube-proxy may not know of the loss yet, 1, +1 +2, false",
+    "it has shown that it knows,              1, +1 -2 +3, true",
+    "it has merged both changes,              1, +1 +4, true",
+    "the loss was long ago,                   6, +6, true",
+  })
+  void podThatIsReadyAgain_countsOnlyIfItsKubeProxyIsUpToDate(
+      String what, int readyAt, String answers, boolean counts) {
+    var both = cluster(List.of("a", "b"), List.of("a", "b"));
+    see(both);
+    see(cluster(List.of("a"), List.of("a")));
+    var check = traffic.update(both, SPEAKERS, readyAt * SECOND).get(0);
+
+    for (String answer : answers.split(" ", -1)) {
+      traffic.recordAnswer(
+          check, answer.startsWith("+"), Integer.parseInt(answer.substring(1)) * SECOND);
+    }
+
+    assertThat(withoutUnverified(both).readyNodes().contains("b")).isEqualTo(counts);
+  }
+
   @ParameterizedTest
   @CsvSource({
     // The columns are the Service's families, the Node's addresses, and the addresses at which
