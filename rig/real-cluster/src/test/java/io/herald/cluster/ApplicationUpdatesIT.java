@@ -135,7 +135,8 @@ class ApplicationUpdatesIT extends TrafficFixture {
               created.keySet().forEach(each -> applications.update(each, next, strategy));
               return Set.of();
             },
-            calm);
+            calm,
+            Observer.ANSWER_TIMEOUT);
   }
 
   private void assertUndisturbed(Observation seen) {

@@ -49,13 +49,15 @@ final class Arrivals implements AutoCloseable {
   private final Host client;
   private final List<ServicePort> ports;
   private final List<Node> nodes;
+  private final Duration answerTimeout;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<CompletableFuture<Visit>> visits = new ArrayList<>();
   private final List<CompletableFuture<Probe>> probes = new ArrayList<>();
   private final CompletableFuture<Void> arriving;
   private volatile boolean ending;
 
-  Arrivals(Host client, List<ServicePort> ports, List<Node> nodes) {
+  Arrivals(Host client, List<ServicePort> ports, List<Node> nodes, Duration answerTimeout) {
+    this.answerTimeout = answerTimeout;
     this.client = client;
     this.ports = ports;
     this.nodes = nodes;
@@ -88,7 +90,9 @@ final class Arrivals implements AutoCloseable {
 
   private void start(ServicePort port, Kind kind, Duration stay) {
     var until = Instant.now().plus(stay);
-    var visitor = new Visitor(port, kind, nodes, () -> !ending && Instant.now().isBefore(until));
+    var visitor =
+        new Visitor(
+            port, kind, nodes, answerTimeout, () -> !ending && Instant.now().isBefore(until));
     visits.add(CompletableFuture.supplyAsync(visitor::visit, threads));
   }
 

@@ -22,18 +22,22 @@ public record Observer(
   /** How long clients run before the first change, so that it affects open connections. */
   private static final Duration LEAD = Duration.ofSeconds(2);
 
+  /** How long an answer may take. TCP retransmits a request for the sixth time after 13 s. */
+  public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(16);
+
   /**
    * Observes changes until all applications have their pods again.
    *
    * @param changes makes the changes, and returns those that matter to the verdict
    * @param calm how long clients keep arriving afterwards
+   * @param answerTimeout how long a client waits for an answer
    * @throws io.herald.lab.network.LabException if a Service does not answer beforehand, or a change
    *     does not complete
    */
-  public Observation during(Supplier<Set<Event>> changes, Duration calm) {
+  public Observation during(Supplier<Set<Event>> changes, Duration calm, Duration answerTimeout) {
     var ports = awaitAnswers();
     try (var history = new EndpointHistory(applications.api());
-        var arrivals = new Arrivals(client, ports, nodes)) {
+        var arrivals = new Arrivals(client, ports, nodes, answerTimeout)) {
       Sleep.during(LEAD);
       var events = changes.get();
       applications.awaitSettled();

@@ -17,13 +17,12 @@ import java.util.function.BooleanSupplier;
  * port of the same node, so it shows what the client would see if Herald did nothing. It must run
  * on a thread in the client's namespace.
  *
+ * @param answerTimeout how long an answer may take
  * @param stays whether the client sends another request
  */
-record Visitor(ServicePort port, Kind kind, List<Node> nodes, BooleanSupplier stays) {
+record Visitor(
+    ServicePort port, Kind kind, List<Node> nodes, Duration answerTimeout, BooleanSupplier stays) {
   private static final Duration PAUSE = Duration.ofMillis(500);
-
-  /** How long an answer may take. TCP retransmits a request for the sixth time after 13 s. */
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(16);
 
   /** The twin has gone on if it gets this many more answers after its client has broken. */
   private static final int FURTHER_ANSWERS = 4;
@@ -71,14 +70,14 @@ record Visitor(ServicePort port, Kind kind, List<Node> nodes, BooleanSupplier st
   }
 
   /** Sends a request on each working conversation at the same moment, and awaits the answers. */
-  private static void exchange(List<Party> parties) {
+  private void exchange(List<Party> parties) {
     var working = parties.stream().filter(Party::works).toList();
     if (working.isEmpty()) {
       return;
     }
     Sleep.during(PAUSE);
     working.forEach(Party::ask);
-    var deadline = Instant.now().plus(ANSWER_TIMEOUT);
+    var deadline = Instant.now().plus(answerTimeout);
     while (working.stream().anyMatch(Party::waits) && Instant.now().isBefore(deadline)) {
       working.stream().filter(Party::waits).forEach(Party::poll);
     }

@@ -40,6 +40,12 @@ public final class Week {
   private static final Duration CORDONED = Duration.ofSeconds(15);
   private static final Duration API_AWAY = Duration.ofMinutes(2);
 
+  /**
+   * How long a client waits while a node is silent repeatedly. Each of its first six
+   * retransmissions can fall into a silence, and the next two come after 26 and 52 s.
+   */
+  private static final Duration ANSWER_TIMEOUT_IN_SILENCES = Duration.ofSeconds(60);
+
   /** A new node stays at least this long, so that Herald has time to move addresses to it. */
   private static final Duration NEW_NODE_STAYS = Duration.ofSeconds(20);
 
@@ -87,8 +93,11 @@ public final class Week {
    * @throws LabException if a change does not complete, or a Service does not answer beforehand
    */
   public Observation play(WeekStep step) {
-    boolean grows = step.actions().stream().anyMatch(each -> each.change() == Change.ADD_NODE);
-    var seen = observer(grows ? cluster.nodes() : nodes).during(() -> carryOut(step), step.calm());
+    boolean grows = step.has(Change.ADD_NODE);
+    var timeout = step.has(Change.SILENCES) ? ANSWER_TIMEOUT_IN_SILENCES : Observer.ANSWER_TIMEOUT;
+    var seen =
+        observer(grows ? cluster.nodes() : nodes)
+            .during(() -> carryOut(step), step.calm(), timeout);
     if (grows) {
       spares.forEach(this::remove);
     }

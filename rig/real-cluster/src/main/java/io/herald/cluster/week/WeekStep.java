@@ -29,6 +29,10 @@ public record WeekStep(List<Action> actions, Duration calm) {
    */
   public record Action(Change change, String subject, long seed) {}
 
+  boolean has(Change change) {
+    return actions.stream().anyMatch(each -> each.change() == change);
+  }
+
   /** Returns the same step for the same arguments, regardless of which steps ran before. */
   public static WeekStep of(long seed, int number, List<String> nodes, List<Change> possible) {
     var chance = chance(seed, number);
