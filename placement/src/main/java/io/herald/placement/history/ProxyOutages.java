@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 /**
  * Tracks the nodes whose service proxy is down. Such a node goes on forwarding with the rules that
  * its proxy wrote last. They count as outdated for a Service once that Service or its endpoints
- * have changed in any way, and as broken if the change makes clients fail. Not thread-safe; times
- * are those of {@link System#nanoTime}.
+ * have changed in any way, and as broken if it is certain that they make clients fail. Not
+ * thread-safe; times are those of {@link System#nanoTime}.
  */
 final class ProxyOutages {
 
@@ -48,17 +48,17 @@ final class ProxyOutages {
    * update the proxy's rules.
    *
    * @param syncedAt the time before which the proxy has seen all changes
-   * @param noticed the Services at the time when the outage was noticed
-   * @param brokenEarly the Services whose rules broke between these two times, unless the proxy
-   *     still saw the change
+   * @param written the rules of the Services that did not change between that time and the time
+   *     when the outage was noticed. It is unknown which rules the proxy wrote for the others
+   * @param terminated the pods of those Services that have begun to terminate since then
    * @param rules the rules that the node may have, because they existed when the outage was noticed
    * @param outdatedSince the time since which the rules of each Service have counted as outdated
    * @param brokenSince the time since which they have been broken without a pause
    */
   private record Outage(
       long syncedAt,
-      ClusterSnapshot noticed,
-      Set<ServiceKey> brokenEarly,
+      Map<ServiceKey, ProxyRules> written,
+      Map<ServiceKey, Set<IpAddress>> terminated,
       Set<Rule> rules,
       Map<ServiceKey, Long> outdatedSince,
       Map<ServiceKey, Long> brokenSince) {}
@@ -70,9 +70,6 @@ final class ProxyOutages {
 
   /** The time of each Service's last change. The first snapshot counts as a change of all. */
   private final Map<ServiceKey, Long> changedAt = new HashMap<>();
-
-  /** The time of each Service's last change that breaks older rules. */
-  private final Map<ServiceKey, Long> brokenAt = new HashMap<>();
 
   private Optional<ClusterSnapshot> last = Optional.empty();
 
@@ -107,10 +104,10 @@ final class ProxyOutages {
     long syncedAt = unconfirmedSince - DETECTION_TIME.toNanos();
     return new Outage(
         syncedAt,
-        snapshot,
-        brokenAt.keySet().stream()
-            .filter(service -> brokenAt.getOrDefault(service, syncedAt) - syncedAt >= 0)
-            .collect(Collectors.toSet()),
+        snapshot.services().values().stream()
+            .filter(service -> changedAt.getOrDefault(service.key(), syncedAt) - syncedAt < 0)
+            .collect(Collectors.toMap(Service::key, service -> ProxyRules.of(service, snapshot))),
+        new HashMap<>(),
         new HashSet<>(rules(snapshot)),
         new HashMap<>(),
         new HashMap<>());
@@ -132,33 +129,43 @@ final class ProxyOutages {
       }
       if (now - outage.outdatedSince().computeIfAbsent(key, unused -> now)
           >= GRACE_PERIOD.toNanos()) {
-        ProxyChange.addresses(service).forEach(current::remove);
+        ProxyRules.addresses(service).forEach(current::remove);
       }
-      if (!outage.brokenEarly().contains(key)
-          && ProxyChange.of(service, outage.noticed(), snapshot, Optional.of(node))
-              != ProxyChange.BREAKS_RULES) {
+      if (!failsClients(node, outage, ProxyRules.of(service, snapshot))) {
         outage.brokenSince().remove(key);
       } else if (now - outage.brokenSince().computeIfAbsent(key, unused -> now)
           >= BROKEN_TIMEOUT.toNanos()) {
-        ProxyChange.addresses(service).forEach(doubtful::remove);
+        ProxyRules.addresses(service).forEach(doubtful::remove);
       }
     }
     doubtful.removeAll(current);
     return new FrozenRules(current, doubtful);
   }
 
+  private static boolean failsClients(String node, Outage outage, ProxyRules wanted) {
+    ServiceKey key = wanted.service().key();
+    ProxyRules written = outage.written().get(key);
+    if (written == null) {
+      return false;
+    }
+    Set<IpAddress> terminated = outage.terminated().computeIfAbsent(key, unused -> new HashSet<>());
+    terminated.addAll(wanted.endpoints().terminatingPods());
+    terminated.retainAll(written.pods(node));
+    return written.failClients(wanted, node, terminated);
+  }
+
   private void recordChanges(ClusterSnapshot snapshot, long now) {
     changedAt.keySet().retainAll(snapshot.services().keySet());
-    brokenAt.keySet().retainAll(snapshot.services().keySet());
     for (Service service : snapshot.services().values()) {
-      ProxyChange change =
-          last.map(before -> ProxyChange.of(service, before, snapshot, Optional.empty()))
-              .orElse(ProxyChange.OUTDATES_RULES);
-      if (change != ProxyChange.NONE) {
+      boolean changed =
+          last.flatMap(
+                  before ->
+                      Optional.ofNullable(before.services().get(service.key()))
+                          .map(old -> ProxyRules.of(old, before)))
+              .map(old -> old.differFrom(ProxyRules.of(service, snapshot)))
+              .orElse(true);
+      if (changed) {
         changedAt.put(service.key(), now);
-      }
-      if (change == ProxyChange.BREAKS_RULES) {
-        brokenAt.put(service.key(), now);
       }
     }
     last = Optional.of(snapshot);
@@ -168,7 +175,7 @@ final class ProxyOutages {
     return snapshot.services().values().stream()
         .flatMap(
             service ->
-                ProxyChange.addresses(service).stream()
+                ProxyRules.addresses(service).stream()
                     .map(address -> new Rule(service.key(), service.uid(), address)))
         .collect(Collectors.toSet());
   }

@@ -251,8 +251,10 @@ class UnhealthyNodesTest {
 
   /**
    * Each word is one step of five seconds, and "*3" repeats it. It begins with + if all proxies are
-   * healthy, - if the owner's is down, and = if all are. The ready pods follow, or "p" for a
-   * changed port. The first step has lasted for a while, unless its proxy is down.
+   * healthy, - if the owner's is down, and = if all are. The ready pods follow, and the terminating
+   * ones after a "t". A "p" changes the port, and a "q" adds one. The Service has policy Local, and
+   * all pods but 9 are on the owner. The first step has lasted for a while, unless its proxy is
+   * down.
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -272,11 +274,16 @@ class UnhealthyNodesTest {
     "that pod is removed again,         false, +12 -12 -123 -12*30,   a",
     "a pod is unready for a moment,     false, +12 -12 -1*4 -12*30,   a",
     "a new allocator has no proof,      false, -12*30,                a",
-    "a pod is replaced and it is back,  false, +12 -12 -13*12 +13,    a",
-    "a pod is replaced for good,        false, +12 -12 -13*13,        b",
-    "that was before we noticed,        false, +12 +13 -13*13,        b",
-    "the last pod to come leaves,       false, +12 +123 -123 -12*13,  b",
+    "a pod is replaced and it is back,  false, +12 -12 -1t2 -13*12 +13, a",
+    "a pod is replaced for good,        false, +12 -12 -1t2 -13*13,   b",
+    "a pod drains for a long time,      false, +12 -12 -13t2*30,      a",
+    "a pod is unready or relabelled,    false, +12 -12 -13*30,        a",
+    "the proxy may have seen that,      false, +12 +1t2 -13*30,       a",
+    "it may not know the deleted pod,   false, +12 +123 -123 -12t3 -12*30, a",
+    "its rules have no pod,             false, +12 +*3 - -1*13,       b",
     "the port changes for good,         false, +12 -12 -12p*13,       b",
+    "a port is added,                   false, +12 -12 -12q*30,       a",
+    "another node's pod is deleted,     false, +12 +19*3 -19 -1t9 -1*30, a",
   })
   void ownerWhoseProxyIsDown_losesTheAddress_whenItsRulesAreOutdated(
       String name, boolean rules, String steps, String owner) {
@@ -296,9 +303,14 @@ class UnhealthyNodesTest {
                     proxy(
                         cilium,
                         step.startsWith("+") || (step.startsWith("-") && !node.equals("a")))));
-        var builder = ServiceBuilder.service("s").ingress(VIP);
-        site.service(builder.exposure(port(protocol, step.contains("p") ? 81 : 80)), VIP);
-        site.endpoints.put(builder.build().key(), pods(parts[0].replaceAll("\\D", "")));
+        var builder = ServiceBuilder.service("s").local().ingress(VIP);
+        var ports = new HashMap<>(port(protocol, step.contains("p") ? 81 : 80).ports());
+        if (step.contains("q")) {
+          ports.put(2L, new ServicePort(protocol, 443));
+        }
+        String[] pods = (parts[0].replaceAll("[^\\dt]", "") + "t").split("t", -1);
+        site.service(builder.exposure(new Exposure(ports, false, List.of())), VIP);
+        site.endpoints.put(builder.build().key(), pods(pods[0], pods[1]));
         for (int i = Integer.parseInt(parts[1]); i > 0; i--) {
           now += Duration.ofSeconds(5).toNanos();
           place();
@@ -326,12 +338,11 @@ class UnhealthyNodesTest {
         : report;
   }
 
-  private static Endpoints pods(String names) {
+  private static Endpoints pods(String names, String terminating) {
     var pods =
         names
             .chars()
-            .mapToObj(
-                name -> new ReadyPods.Pod(IpAddress.parse("10.0.0." + name), Hashes.name("c")))
+            .mapToObj(name -> new ReadyPods.Pod(pod(name), Hashes.name(name == '9' ? "c" : "a")))
             .toList();
     var nodes = new TreeSet<>(List.of("a", "b", "c"));
     return new Endpoints(
@@ -342,10 +353,14 @@ class UnhealthyNodesTest {
         pods.isEmpty() ? List.of() : List.of(new ReadyPods(pods, Map.of(), false)),
         List.of(),
         Optional.empty(),
-        List.of(),
+        terminating.chars().mapToObj(UnhealthyNodesTest::pod).toList(),
         false,
         Set.of(),
         Set.of());
+  }
+
+  private static IpAddress pod(int name) {
+    return IpAddress.parse("10.0.0." + name);
   }
 
   @Test
