@@ -36,6 +36,9 @@ import java.util.function.Predicate;
  *       the address's next owner answers new clients. Unicast requests come from existing clients
  *       and are answered. So is a request that the client repeats, because the next owner evidently
  *       did not answer it ({@link DeferredClients}).
+ *   <li>It is a solicitation from the kernel of a node that has just taken the address over. That
+ *       kernel forwards packets for ports that no Service uses, and would name this node's MAC
+ *       address in its ICMPv6 redirects. Linux clients then send all their traffic here.
  * </ul>
  *
  * <p>Before it answers a probe, the responder sends the probing host a request from the address for
@@ -174,7 +177,7 @@ public final class ArpNdpResponder {
     WireEntry entry = entries.get(address);
     if (entry != null && entry.isOn(port)) {
       boolean mayTake = mayTake(frame.source(), entry);
-      if (isProbe && mayTake) {
+      if (isProbe ? mayTake : entry.isAdvertisedBy(frame.source(), nanoTime.getAsLong())) {
         return;
       }
       if (isProbe || mayTake) {
@@ -211,6 +214,10 @@ public final class ArpNdpResponder {
     if (isTracked(advertisement.target())) {
       MacAddress linkLayer = advertisement.targetLinkLayer();
       MacAddress holder = linkLayer == null ? frame.source() : linkLayer;
+      WireEntry entry = entries.get(advertisement.target());
+      if (entry != null && speakers.test(holder)) {
+        entry.recordAdvertiser(holder, nanoTime.getAsLong());
+      }
       if (!holder.equals(port.mac())) {
         events.claimed(port, advertisement.target(), holder, HolderEvidence.ANSWER);
       }

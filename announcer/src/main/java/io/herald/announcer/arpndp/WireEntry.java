@@ -2,11 +2,13 @@ package io.herald.announcer.arpndp;
 
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -39,6 +41,11 @@ public final class WireEntry {
    */
   private static final long COMPETITOR_SILENCE_NANOS = 150_000_000_000L;
 
+  /** The longest pause between the announcements of a node that has just taken an address. */
+  private static final long ANNOUNCING_NANOS = 5_000_000_000L;
+
+  private record Advertiser(MacAddress mac, long at) {}
+
   public final IpAddress address;
   public final long announcedAt = System.nanoTime();
   final LongAdder requestsReceived = new LongAdder();
@@ -53,6 +60,7 @@ public final class WireEntry {
   private long competitorSeenAt = announcedAt - COMPETITOR_SILENCE_NANOS;
   private volatile AnnouncedAddress announced;
   private volatile LinkSelection links;
+  private volatile Optional<Advertiser> advertiser = Optional.empty();
 
   /**
    * True while this node waits for clients to reply to the unicast requests that update their
@@ -155,6 +163,18 @@ public final class WireEntry {
    */
   boolean allowsLivenessSignalAt(long now) {
     return isDue(nextLivenessSignal, now);
+  }
+
+  /** Records that the speaker with {@code mac} has advertised this IPv6 address too. */
+  void recordAdvertiser(MacAddress mac, long now) {
+    advertiser = Optional.of(new Advertiser(mac, now));
+  }
+
+  /** Returns whether the speaker with {@code mac} has just advertised this IPv6 address too. */
+  boolean isAdvertisedBy(MacAddress mac, long now) {
+    return advertiser
+        .filter(last -> last.mac().equals(mac) && now - last.at() < ANNOUNCING_NANOS)
+        .isPresent();
   }
 
   private static boolean isDue(AtomicLong at, long now) {

@@ -126,6 +126,22 @@ class ArpNdpResponderTest {
   }
 
   @Test
+  void solicitationOfTheNewOwnersKernel_isIgnored_whileThisNodeStillAnswersClients() {
+    IpAddress linkLocal = IpAddress.parse("fe80::d");
+    EthernetFrame kernels = NeighborSolicitation.request(OTHER, linkLocal, V6);
+    speakers.add(OTHER);
+    receive(NeighborAdvertisement.unsolicited(OTHER, linkLocal, V6));
+
+    receive(kernels);
+    assertThat(port.sent).isEmpty();
+    receive(NeighborSolicitation.request(CLIENT, CLIENT_V6, V6));
+    assertThat(port.sent).as("a client").hasSize(1);
+    now += Duration.ofSeconds(5).toNanos();
+    receive(kernels);
+    assertThat(port.sent).as("the other node has not kept the address").hasSize(2);
+  }
+
+  @Test
   void requestForAnotherAddress_isIgnored() {
     receive(ArpPacket.request(CLIENT, CLIENT_V4, FOREIGN));
     receive(ArpPacket.request(CLIENT, CLIENT_V4, STANDBY));
