@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests {@code bin/load} and {@code bin/install} on an API server without nodes. The programs that
@@ -512,7 +510,7 @@ class InstallIT {
         export KUBECONFIG=$PWD/proxied.yaml
         kubectl config set-cluster a --server="http://$(grep -o '127.0.0.1:[0-9]*' proxy.log)/k8s/clusters/a"
         kubectl config set-context a --cluster=a && kubectl config use-context a
-        copy/%1$s && HERALD_INSTALLER=kubectl copy/%1$s
+        copy/%s
         """;
 
     assertThat(terminal.succeed(proxied.formatted(INSTALL_IMAGE)))
@@ -575,26 +573,25 @@ class InstallIT {
         .contains("needs the node rules");
   }
 
-  @ParameterizedTest
+  @Test
   @Order(8)
-  @ValueSource(strings = {"java", "kubectl"})
-  void turnedOffFeature_staysOff_andNoOtherSettingDefeatsAnOption(String installer) {
+  void turnedOffFeature_staysOff_andNoOtherSettingDefeatsAnOption() {
     var set = "-n herald-system set env daemonset/speaker HERALD_";
     kubectl("-n herald-system delete daemonset speaker --ignore-not-found");
-    assertOverlayAfter(installer, "--spread --bgp", "overlays/bgp-spread");
+    assertOverlayAfter("--spread --bgp", "overlays/bgp-spread");
     kubectl(set + "SPREAD_ENABLED=off HERALD_BGP_EXCLUSIVE=no");
-    assertOverlayAfter(installer, "", "overlays/bgp");
-    assertOverlayAfter(installer, "--node-rules", "overlays/bgp-node-rules");
+    assertOverlayAfter("", "overlays/bgp");
+    assertOverlayAfter("--node-rules", "overlays/bgp-node-rules");
     assertThat(variable("BGP_EXCLUSIVE")).isEqualTo("false");
 
     kubectl(set + "SPREAD_ENABLED=true HERALD_BGP_FRR_SOCKETS=");
-    assertOverlayAfter(installer, "--spread --no-spread", "overlays/node-rules");
-    assertOverlayAfter(installer, "--spread", "overlays/spread");
+    assertOverlayAfter("--no-spread", "overlays/node-rules");
+    assertOverlayAfter("--spread", "overlays/spread");
 
     kubectl(
         "-n herald-system create configmap herald-settings --from-literal=HERALD_SPREAD_ENABLED=yes");
     try {
-      assertOverlayAfter(installer, "--no-spread", "overlays/node-rules");
+      assertOverlayAfter("--no-spread", "overlays/node-rules");
       assertThat(variable("SPREAD_ENABLED")).isEqualTo("false");
     } finally {
       kubectl("-n herald-system delete configmap herald-settings");
@@ -605,47 +602,18 @@ class InstallIT {
     return kubectl(IMAGES.replace("[*].image", "[0].env[?(@.name=='HERALD_" + name + "')].value"));
   }
 
-  @ParameterizedTest
+  @Test
   @Order(8)
-  @ValueSource(strings = {"java", "kubectl"})
-  void optionWithoutEffect_failsTheInstallation(String installer) {
+  void optionWithoutEffect_failsTheInstallation() {
     kubectl("-n herald-system delete daemonset speaker --ignore-not-found");
-    assertOverlayAfter(installer, "", "overlays/node-rules");
+    assertOverlayAfter("", "overlays/node-rules");
     kubectl("-n herald-system set env daemonset/speaker HERALD_BGP_FRR_SOCKETS=/run/frr");
 
-    var result = terminal.run(with(installer) + "--no-bgp");
+    var result = run(INSTALL_IMAGE + "--no-bgp");
 
     kubectl("-n herald-system set env daemonset/speaker HERALD_BGP_FRR_SOCKETS-");
     assertThat(result.exit()).as(result.output()).isEqualTo(1);
     assertThat(result.output()).contains("problem: the stored DaemonSet");
-  }
-
-  @Test
-  @Order(8)
-  void withoutACurrentBuild_ipvsWithoutStrictArp_andADownNode_areRefused() {
-    succeed(INSTALL_IMAGE);
-    terminal.succeed("mkdir unbuilt && cp -rL bin manifests unbuilt/");
-    var install = "unbuilt/" + INSTALL_IMAGE;
-    assertThat(terminal.succeed(install + "--check")).startsWith("note: without Java");
-    // An earlier build answers --help with status 0, even for a command that it lacks.
-    terminal.succeed(
-        "echo 'case $* in *--help) echo Usage ;; *) exit 2 ;; esac' >unbuilt/bin/herald");
-    var down =
-        """
-        {apiVersion: v1, kind: Node, metadata: {name: off.lan}}
-        ---
-        {apiVersion: v1, kind: Pod, metadata: {name: down, namespace: herald-system, labels: {app.kubernetes.io/name: herald}},
-         spec: {nodeName: off.lan, serviceAccountName: speaker, containers: [{name: speaker, image: none}]}}
-        """;
-    Map.of(OBSTACLES.split("---")[0], "without strictARP", down, "node off.lan is down")
-        .forEach(
-            (objects, problem) -> {
-              kubectl("create -f-", objects);
-              var result = terminal.run(install + "--check");
-              kubectl("delete --force -f-", objects);
-              assertThat(result.exit()).as(result.output()).isEqualTo(1);
-              assertThat(result.output()).contains(problem);
-            });
   }
 
   @Test
@@ -668,16 +636,8 @@ class InstallIT {
         .containsPattern("not checked: whether the cluster admits.*cannot log in");
   }
 
-  private static String with(String installer) {
-    return "HERALD_INSTALLER=" + installer + " copy/" + INSTALL_IMAGE;
-  }
-
   private void assertOverlayAfter(String options, String overlay) {
-    assertOverlayAfter("java", options, overlay);
-  }
-
-  private void assertOverlayAfter(String installer, String options, String overlay) {
-    terminal.succeed(with(installer) + options);
+    succeed(INSTALL_IMAGE + options);
     assertThat(succeed("bin/installed-overlay").strip()).isEqualTo(overlay);
   }
 

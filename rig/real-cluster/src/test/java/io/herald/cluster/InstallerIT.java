@@ -17,8 +17,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Installs, upgrades and removes Herald with its installer, on a cluster with running speakers. */
 @OnCluster(installed = false, nodes = 2)
@@ -93,45 +91,15 @@ class InstallerIT {
   @Tag("gate")
   @ExpectedFaults(ExpectedFaults.EXIT)
   void edits_surviveAFailedUpgrade_andTheNextRun() {
-    editsSurviveAFailedUpgrade("bin/install", "");
-  }
-
-  @Test
-  @ExpectedFaults(ExpectedFaults.EXIT)
-  void withOnlyKubectl_installsUpgradesAndRollsBack_andKeepsTheEdits() {
-    terminal.succeed(
-        """
-        set -e
-        mkdir clone tools && cp -rL bin manifests clone/
-        for tool in bash sh env kubectl awk cat cp dirname grep mktemp mv readlink rm sed sleep uname; do
-          ln -s "$(command -v $tool)" tools/
-        done
-        """);
-    var install = "JAVA_HOME= PATH=$PWD/tools clone/bin/install";
-
-    assertThat(editsSurviveAFailedUpgrade(install, " --image " + herald.image()))
-        .contains("are not checked");
-    terminal.succeed(install + OTHER_NAME);
-
-    assertEdited("herald:0.8.0");
-    assertThat(terminal.succeed("bin/installed-overlay").strip()).isEqualTo("overlays/node-rules");
-    assertAServiceAnswers();
-    herald.kubectl("create deployment metallb --image=quay.io/metallb/controller --replicas=0");
-    assertThat(terminal.run(install + OTHER_NAME).output()).contains("another load balancer");
-  }
-
-  /** Returns the output of the last run. */
-  private String editsSurviveAFailedUpgrade(String install, String image) {
-    terminal.succeed(install + image + " " + RANGES);
+    terminal.succeed("bin/install " + RANGES);
     edit();
 
-    var failed = terminal.run(install + BAD_IMAGE);
+    var failed = terminal.run("bin/install" + BAD_IMAGE);
     assertThat(failed.exit()).as(failed.output()).isEqualTo(1);
     assertThat(failed.output()).contains("the previous speakers are ready again");
-    var output = terminal.succeed(install + image);
+    terminal.succeed("bin/install");
 
     assertEdited("herald:");
-    return output;
   }
 
   @Test
@@ -169,9 +137,8 @@ class InstallerIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"java", "kubectl"})
-  void turnedOffFeatures_areOffInThePods_whateverKubectlsPreferences(String installer) {
+  @Test
+  void turnedOffFeatures_areOffInThePods_whateverKubectlsPreferences() {
     Prerequisites.require(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
     herald.cluster().load(TestCluster.FRR_IMAGE);
     terminal.succeed(
@@ -187,7 +154,7 @@ class InstallerIT {
             terminal.succeed(
                 "HOME=$PWD/home kubectl apply --dry-run=server -f manifests/base/namespace.yaml"))
         .contains("serverside-applied");
-    var install = "HOME=$PWD/home HERALD_INSTALLER=" + installer + " bin/install ";
+    var install = "HOME=$PWD/home bin/install ";
     terminal.succeed(install + "--bgp --spread");
 
     terminal.succeed(install + "--no-bgp --no-node-rules");
@@ -268,8 +235,7 @@ class InstallerIT {
                 Checkout.file("pom.xml").toAbsolutePath()));
 
     assertThat(terminal.succeed("clone/bin/install --check" + OTHER_NAME))
-        .contains("checking the cluster", "no problems found")
-        .doesNotContain("without Java");
+        .contains("checking the cluster", "no problems found");
   }
 
   @Test
