@@ -62,9 +62,7 @@ public final class ApiConnection implements AutoCloseable {
 
   public static final String OBJECT = "application/json";
 
-  /**
-   * The time limit for one attempt to connect, including a proxy's tunnel and the TLS handshake.
-   */
+  /** The time limit for one attempt to connect, including the TLS handshake. */
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
 
   /**
@@ -142,7 +140,7 @@ public final class ApiConnection implements AutoCloseable {
 
   /**
    * Opens a connection for a CLI command, with timeouts that tolerate a slow network. It goes
-   * through kubectl unless the kubeconfig is self-contained.
+   * through kubectl unless the kubeconfig has only static credentials.
    */
   public static ApiConnection openForCli(Kubeconfig kubeconfig) throws IOException {
     return openForCli(new KubectlProgram(kubeconfig, System.getenv()));

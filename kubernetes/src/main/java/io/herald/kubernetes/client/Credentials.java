@@ -6,6 +6,8 @@ import io.kubernetes.client.openapi.ApiClient;
 import io.kubernetes.client.util.ClientBuilder;
 import io.kubernetes.client.util.Config;
 import io.kubernetes.client.util.KubeConfig;
+import io.kubernetes.client.util.credentials.AccessTokenAuthentication;
+import io.kubernetes.client.util.credentials.Authentication;
 import io.kubernetes.client.util.credentials.TokenFileAuthentication;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,53 +18,60 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import okhttp3.OkHttpClient;
 
 /**
  * Configures the Kubernetes client library from a kubeconfig file or from the pod's service
- * account.
+ * account. A static credential connects directly, and everything else goes through {@link
+ * KubectlProxy}.
  */
 final class Credentials {
   /**
-   * How often the service account's token file is read again. This limits how long a pod keeps
-   * using a token that the kubelet has rotated.
+   * How often a token file is read again. This limits how long a pod keeps using a token that the
+   * kubelet has rotated.
    */
   private static final Duration TOKEN_RELOAD_INTERVAL = Duration.ofSeconds(10);
 
   private Credentials() {}
 
+  /**
+   * Returns the client for a speaker, which always connects directly. It ignores the proxy
+   * variables, as it does with its service account.
+   */
   static ApiClient client(Kubeconfig kubeconfig, Duration pingInterval) throws IOException {
     List<Path> files = KubeconfigFiles.of(kubeconfig, System.getenv());
-    return files.isEmpty()
-        ? build(inCluster(), pingInterval)
-        : client(files, KubeconfigFiles.read(files, kubeconfig.context()), pingInterval);
+    if (files.isEmpty()) {
+      return build(inCluster(), pingInterval);
+    }
+    KubeconfigContext context = KubeconfigFiles.read(files, kubeconfig.context());
+    Optional<String> reason = context.reasonForKubectl(Map.of());
+    if (reason.isPresent()) {
+      throw refusal(
+          files, reason.get(), "a speaker has no kubectl, so use the pod's service account");
+    }
+    return build(direct(files, context), pingInterval);
   }
 
-  /**
-   * Returns the client for a command. It connects directly if the kubeconfig is self-contained or
-   * kubectl is missing, and otherwise through kubectl.
-   */
+  /** Returns the client for a command. */
   static ApiClient commandClient(KubectlProgram kubectl, Duration pingInterval) throws IOException {
     Kubeconfig kubeconfig = kubectl.kubeconfig();
-    if (!kubectl.isInstalled()) {
-      return client(kubeconfig, pingInterval);
-    }
     List<Path> files;
-    KubeconfigContext context;
+    Optional<String> reason;
     try {
       files = KubeconfigFiles.of(kubeconfig, kubectl.environment());
       if (files.isEmpty()) {
         return build(inCluster(), pingInterval);
       }
-      context = KubeconfigFiles.read(files, kubeconfig.context());
-      // kubectl cannot read a pipe again.
-      if (!files.stream().allMatch(Files::isRegularFile)
-          || (!kubeconfig.onlyKubectl()
-              && context.isSelfContained()
-              && !hasProxy(context, kubectl.environment()))) {
-        return client(files, context, pingInterval);
+      KubeconfigContext context = KubeconfigFiles.read(files, kubeconfig.context());
+      reason = context.reasonForKubectl(kubectl.environment());
+      // Java's certificate authorities can differ from the system's, which kubectl uses.
+      boolean prefersKubectl = kubeconfig.onlyKubectl() || context.usesSystemAuthorities();
+      if (reason.isEmpty() && !(prefersKubectl && obstacle(kubectl, files).isEmpty())) {
+        return build(direct(files, context), pingInterval);
       }
     } catch (IOException unusable) {
+      if (!kubectl.isInstalled()) {
+        throw unusable;
+      }
       // kubectl may find a kubeconfig elsewhere, or understand more of this one.
       try {
         return KubectlProxy.client(kubectl);
@@ -70,32 +79,27 @@ final class Credentials {
         throw kubeconfig.onlyKubectl() ? e : unusable;
       }
     }
-    try {
-      return KubectlProxy.client(kubectl);
-    } catch (KubectlProxy.StartException e) {
-      if (kubeconfig.onlyKubectl()) {
-        throw e;
-      }
-      // Do without a kubectl that cannot be a proxy, such as one in a sandbox with its own /tmp.
-      try {
-        return client(files, context, pingInterval);
-      } catch (IOException unusable) {
-        throw e;
-      }
+    Optional<String> obstacle = obstacle(kubectl, files);
+    if (reason.isPresent() && obstacle.isPresent()) {
+      throw refusal(files, reason.get(), obstacle.get());
     }
+    return KubectlProxy.client(kubectl);
   }
 
-  private static boolean hasProxy(KubeconfigContext context, Map<String, String> environment) {
-    try {
-      return ServerProxy.to(
-              KubeconfigContext.text(context.cluster(), "server"),
-              KubeconfigContext.text(context.cluster(), "proxy-url"),
-              environment)
-          .isPresent();
-    } catch (IOException | IllegalArgumentException e) {
-      // Leave a URL that Java cannot use, such as that of an HTTPS proxy, to kubectl.
-      return true;
+  /** Says what the user has to do before kubectl can use these files, if anything. */
+  private static Optional<String> obstacle(KubectlProgram kubectl, List<Path> files) {
+    if (!kubectl.isInstalled()) {
+      return Optional.of("install kubectl");
     }
+    return files.stream().allMatch(Files::isRegularFile)
+        ? Optional.empty()
+        : Optional.of("kubectl cannot read a pipe again, so save it in a file");
+  }
+
+  private static IOException refusal(List<Path> files, String reason, String advice) {
+    return new IOException(
+        "kubeconfig %s needs kubectl because of %s; %s, or use only a token or a client certificate, without a proxy"
+            .formatted(names(files), reason, advice));
   }
 
   private static ApiClient build(ClientBuilder builder, Duration pingInterval) throws IOException {
@@ -104,22 +108,6 @@ final class Credentials {
     } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
       throw new IOException("credentials of the Kubernetes API are unusable: " + e.getMessage(), e);
     }
-  }
-
-  private static ApiClient client(
-      List<Path> files, KubeconfigContext context, Duration pingInterval) throws IOException {
-    Optional<ExecPlugin> login = ExecPlugin.of(context);
-    ApiClient client = build(from(files, context.config(), login), pingInterval);
-    OkHttpClient.Builder http = client.getHttpClient().newBuilder();
-    ServerProxy.to(
-            client.getBasePath(),
-            KubeconfigContext.text(context.cluster(), "proxy-url"),
-            System.getenv())
-        .ifPresent(proxy -> proxy.applyTo(http));
-    login.ifPresent(http::addInterceptor);
-    Impersonation.of(context.user()).ifPresent(http::addInterceptor);
-    client.setHttpClient(http.build());
-    return client;
   }
 
   static Optional<String> namespace(Kubeconfig kubeconfig) throws IOException {
@@ -140,17 +128,22 @@ final class Credentials {
             new TokenFileAuthentication(Config.SERVICEACCOUNT_TOKEN_PATH, TOKEN_RELOAD_INTERVAL));
   }
 
-  private static ClientBuilder from(List<Path> files, KubeConfig config, Optional<ExecPlugin> login)
+  /**
+   * Prepares a direct connection. The context must have only static credentials, because the client
+   * library would redeem a refresh token without saving its successor, and so log the user out of
+   * kubectl.
+   */
+  private static ClientBuilder direct(List<Path> files, KubeconfigContext context)
       throws IOException {
     try {
-      ClientBuilder builder = ClientBuilder.kubeconfig(config);
-      Optional<ClientCertificate> certificate = certificate(config);
-      if (certificate.isEmpty() && login.isPresent()) {
-        certificate = login.get().login().certificate();
-      }
-      certificate.ifPresent(
-          found -> builder.setAuthentication(client -> client.setKeyManagers(found.keyManagers())));
-      return builder;
+      Optional<ClientCertificate> certificate = certificate(context.config());
+      Optional<Authentication> token = token(context.user());
+      return ClientBuilder.kubeconfig(context.config())
+          .setAuthentication(
+              client -> {
+                certificate.ifPresent(found -> client.setKeyManagers(found.keyManagers()));
+                token.ifPresent(found -> found.provide(client));
+              });
     } catch (NoSuchFileException e) {
       throw new IOException(
           "kubeconfig %s names the file %s, which does not exist"
@@ -163,6 +156,17 @@ final class Credentials {
 
   private static String names(List<Path> files) {
     return files.stream().map(Path::toString).collect(joining(", "));
+  }
+
+  private static Optional<Authentication> token(Map<?, ?> user) throws IOException {
+    String file = KubeconfigContext.text(user, "tokenFile");
+    if (!file.isEmpty()) {
+      // Open the file now, so that a missing one is reported before the first request.
+      Files.newInputStream(Path.of(file)).close();
+      return Optional.of(new TokenFileAuthentication(file, TOKEN_RELOAD_INTERVAL));
+    }
+    String token = KubeconfigContext.text(user, "token").strip();
+    return token.isEmpty() ? Optional.empty() : Optional.of(new AccessTokenAuthentication(token));
   }
 
   private static Optional<ClientCertificate> certificate(KubeConfig config) throws IOException {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Cancels an HTTP call whose new connection is not ready in time. Neither the connect timeout nor
  * HTTP/2 pings cover this phase: the kernel of a hung server still accepts TCP connections, and
- * pings start only after the proxy's tunnel and the TLS handshake are complete.
+ * pings start only after the TLS handshake is complete.
  */
 final class HandshakeLimit extends EventListener {
 

@@ -1,59 +1,75 @@
 package io.herald.kubernetes.client;
 
 import io.kubernetes.client.util.KubeConfig;
-import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The context that was selected from the kubeconfig files.
  *
- * @param config the input for the Kubernetes client library. It contains only this context, and
- *     nothing that would make the library run a program or redeem a refresh token
+ * @param config the input for the Kubernetes client library, which contains only this context
  * @param cluster the cluster's fields, including those that the client library ignores
  * @param user the user's fields; empty if the context has no user
  */
 record KubeconfigContext(KubeConfig config, Map<?, ?> cluster, Map<?, ?> user) {
 
+  /** The fields of a user who has only static credentials, which need no login. */
   private static final Set<String> STATIC_FIELDS =
       Set.of(
           "token",
+          "tokenFile",
           "client-certificate",
           "client-certificate-data",
           "client-key",
           "client-key-data",
-          "as",
-          "as-uid",
-          "as-groups",
-          "as-user-extra",
           "extensions");
 
+  /** Matches the URLs for which kubectl ignores the proxy variables. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("https?://(localhost|127(\\.\\d+){3}|\\[::1])([:/].*)?");
+
   /**
-   * Returns whether the context has at most one credential, which never changes, and does not rely
-   * on the system's certificate authorities, which can differ from Java's.
+   * Names the field or variable that only kubectl can follow, or returns empty if Herald can
+   * connect directly.
    */
-  boolean isSelfContained() {
-    boolean certificate = user.containsKey("client-key") || user.containsKey("client-key-data");
-    return STATIC_FIELDS.containsAll(user.keySet())
-        && !(certificate && user.containsKey("token"))
-        && (text(cluster, "server").startsWith("http://")
-            || cluster.containsKey("certificate-authority")
-            || cluster.containsKey("certificate-authority-data")
-            || Boolean.TRUE.equals(cluster.get("insecure-skip-tls-verify")));
+  Optional<String> reasonForKubectl(Map<String, String> environment) {
+    Stream<String> login =
+        user.keySet().stream().map(String::valueOf).filter(name -> !STATIC_FIELDS.contains(name));
+    Stream<String> proxy = Stream.of("proxy-url").filter(name -> !text(cluster, name).isEmpty());
+    return Stream.concat(login, proxy)
+        .map(name -> "its field " + name)
+        .findFirst()
+        .or(() -> proxyVariable(environment).map(name -> "the variable " + name));
+  }
+
+  /** Returns the variable that may name a proxy for the server. kubectl then applies NO_PROXY. */
+  private Optional<String> proxyVariable(Map<String, String> environment) {
+    String upper = isPlainHttp() ? "HTTP_PROXY" : "HTTPS_PROXY";
+    return LOOPBACK.matcher(text(cluster, "server")).matches()
+        ? Optional.empty()
+        : Stream.of(upper, upper.toLowerCase(Locale.ROOT))
+            .filter(name -> !environment.getOrDefault(name, "").isEmpty())
+            .findFirst();
+  }
+
+  /** Returns whether the server is verified with the system's certificate authorities. */
+  boolean usesSystemAuthorities() {
+    return !isPlainHttp()
+        && !cluster.containsKey("certificate-authority")
+        && !cluster.containsKey("certificate-authority-data")
+        && !Boolean.TRUE.equals(cluster.get("insecure-skip-tls-verify"));
+  }
+
+  private boolean isPlainHttp() {
+    return text(cluster, "server").startsWith("http://");
   }
 
   /** Returns the field if it is a string, or else an empty string. */
   static String text(Map<?, ?> fields, String name) {
     return fields.get(name) instanceof String text ? text : "";
-  }
-
-  static List<String> texts(Map<?, ?> fields, String name) {
-    return fields.get(name) instanceof List<?> list
-        ? list.stream().map(String::valueOf).toList()
-        : List.of();
-  }
-
-  static Map<?, ?> map(Map<?, ?> fields, String name) {
-    return fields.get(name) instanceof Map<?, ?> map ? map : Map.of();
   }
 }

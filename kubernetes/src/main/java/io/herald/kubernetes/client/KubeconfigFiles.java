@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -119,15 +118,6 @@ final class KubeconfigFiles {
         result.put(field, folder.resolve(path).toString());
       }
     }
-    // Make the exec plugin's command absolute only if it contains a slash. A bare name is looked up
-    // in $PATH.
-    if (result.get("exec") instanceof Map<?, ?> exec
-        && exec.get("command") instanceof String command
-        && command.contains(File.separator)) {
-      Map<Object, Object> plugIn = new LinkedHashMap<>(exec);
-      plugIn.put("command", folder.resolve(command).toString());
-      result.put("exec", plugIn);
-    }
     return result;
   }
 
@@ -154,38 +144,9 @@ final class KubeconfigFiles {
         new KubeConfig(
             entry("context", name, context),
             entry("cluster", context.get("cluster"), cluster),
-            anonymous ? new ArrayList<>() : entry("user", context.get("user"), withoutLogin(user)));
+            anonymous ? new ArrayList<>() : entry("user", context.get("user"), user));
     config.setContext(name);
     return new KubeconfigContext(config, cluster, user);
-  }
-
-  /**
-   * Replaces the user's ways to log in with the token that is already there. The client library
-   * would redeem a refresh token without saving its successor, and so log the user out of kubectl.
-   */
-  private static Map<Object, Object> withoutLogin(Map<Object, Object> user) {
-    Map<Object, Object> result = new LinkedHashMap<>(user);
-    result.keySet().removeAll(List.of("exec", "auth-provider", "tokenFile"));
-    Map<?, ?> saved = KubeconfigContext.map(KubeconfigContext.map(user, "auth-provider"), "config");
-    Stream.of(
-            KubeconfigContext.text(saved, "id-token"),
-            KubeconfigContext.text(saved, "access-token"),
-            tokenIn(KubeconfigContext.text(user, "tokenFile")),
-            KubeconfigContext.text(user, "token"))
-        .map(String::strip)
-        .filter(token -> !token.isEmpty())
-        .findFirst()
-        .ifPresent(token -> result.put("token", token));
-    return result;
-  }
-
-  private static String tokenIn(String file) {
-    try {
-      return file.isEmpty() ? "" : Files.readString(Path.of(file));
-    } catch (IOException e) {
-      // The user may have another credential, and otherwise the server rejects the request.
-      return "";
-    }
   }
 
   private static Map<Object, Object> part(

@@ -118,7 +118,9 @@ final class ProxyProcess {
           throw new IOException("kubectl proxy has failed: " + startErrors.toString().strip());
         }
         if (System.nanoTime() - end > 0) {
-          throw new IOException("kubectl proxy has not started in time");
+          throw new IOException(
+              "kubectl proxy has not opened %s in time; if kubectl runs in a sandbox, install one that does not"
+                  .formatted(socket()));
         }
         Thread.sleep(2);
       }

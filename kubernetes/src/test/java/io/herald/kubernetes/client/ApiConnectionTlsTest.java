@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests HTTPS with every authentication method, without the excluded dependencies of the client
- * library (BouncyCastle, Jackson, protobuf and others).
+ * Tests HTTPS with every static credential, without the excluded dependencies of the client library
+ * (BouncyCastle, Jackson, protobuf and others).
  */
 @Tag("io")
 public class ApiConnectionTlsTest {
@@ -121,33 +121,25 @@ public class ApiConnectionTlsTest {
   }
 
   @Test
-  void tokenFile_inKubeconfig_isSent() throws Exception {
-    Path token = Files.writeString(directory.resolve("token"), "from-file");
-    connects("tokenFile: " + token);
+  void tokenFile_relativeAndWithAFinalNewline_isSent() throws Exception {
+    Files.writeString(directory.resolve("token"), "from-file\n");
+    connects("tokenFile: token");
     assertThat(server.callers).contains("Bearer from-file");
   }
 
   @Test
-  void execPlugIn_printsToken_isSent() throws Exception {
-    Path plugIn =
-        Files.writeString(
-            directory.resolve("plug-in"),
-            """
-            #!/bin/sh
-            echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential",\
-            "status":{"token":"from-exec"}}'
-            """,
-            StandardCharsets.UTF_8);
-    assertThat(plugIn.toFile().setExecutable(true)).isTrue();
+  void tokenFile_missing_errorNamesIt() {
+    assertThatThrownBy(() -> connects("tokenFile: absent"))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(directory.resolve("absent") + ", which does not exist");
+  }
+
+  @Test
+  void tokenAndClientCertificate_areBothSent() throws Exception {
     connects(
-        """
-        exec:
-          apiVersion: client.authentication.k8s.io/v1
-          command: %s
-          interactiveMode: Never
-        """
-            .formatted(plugIn));
-    assertThat(server.callers).contains("Bearer from-exec");
+        "token: abc\nclient-certificate-data: %s\nclient-key-data: %s"
+            .formatted(base64("ec.crt"), base64("ec-sec1.key")));
+    assertThat(server.callers).contains("Bearer abc", "CN=ec-user");
   }
 
   @ParameterizedTest

@@ -1,22 +1,18 @@
 package io.herald.kubernetes.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which kubectl runs, with which preferences, and for which kubeconfigs. */
+/** Tests which kubectl runs, and with which preferences. */
 @Tag("io")
 class KubectlProgramTest {
   private static final String SERVER_SIDE =
@@ -37,7 +33,7 @@ class KubectlProgramTest {
   }
 
   private Path script(String name) throws IOException {
-    Path file = Files.writeString(folder.resolve(name), "#!/bin/sh\n: >\"$HOME/ran\"; exit 1\n");
+    Path file = Files.writeString(folder.resolve(name), "#!/bin/sh\n");
     assertThat(file.toFile().setExecutable(true)).isTrue();
     return file;
   }
@@ -69,37 +65,5 @@ class KubectlProgramTest {
         .content()
         .contains("credentialPluginPolicy: DenyAll", "kind: Preference")
         .doesNotContain("server-side");
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          insecure-skip-tls-verify: true                                   | token: t                    | false
-          insecure-skip-tls-verify: true                                   | token: t, as: viewer        | false
-          insecure-skip-tls-verify: true                                   | tokenFile: token            | true
-          insecure-skip-tls-verify: true                                   | exec: {command: login}      | true
-          insecure-skip-tls-verify: true                                   | auth-provider: {name: oidc} | true
-          insecure-skip-tls-verify: true                                   | token: t, client-key: key   | true
-          insecure-skip-tls-verify: true, proxy-url: "https://127.0.0.1:1" | token: t                    | true
-          insecure-skip-tls-verify: false                                  | token: t                    | true
-          """)
-  void command_runsKubectl_unlessTheKubeconfigIsSelfContained(
-      String cluster, String user, boolean runsKubectl) throws IOException {
-    Files.writeString(
-        folder.resolve(".kube/config"),
-        """
-        current-context: c
-        contexts: [{name: c, context: {cluster: c, user: u}}]
-        clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1', %s}}]
-        users: [{name: u, user: {%s}}]
-        """
-            .formatted(cluster, user));
-
-    // This kubectl fails, and the command then tries to connect directly.
-    catchThrowable(() -> Credentials.commandClient(kubectl(), Duration.ZERO));
-
-    assertThat(Files.exists(folder.resolve("ran"))).isEqualTo(runsKubectl);
   }
 }
