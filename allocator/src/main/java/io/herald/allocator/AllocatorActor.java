@@ -1,4 +1,5 @@
 package io.herald.allocator;
+import io.herald.placement.owners.MetalLbElection;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -589,11 +590,25 @@ final class AllocatorActor {
     boolean complete =
         inputs.haveAllReported()
             && (!planner.orElseThrow().hasNoPlanYet() || speakers >= snapshot.nodes().size());
-    boolean mayPlace = placementStart.tryStart(speakers, complete);
+    boolean mayPlace = placementStart.tryStart(speakers, complete, isMigrating(snapshot));
     if (!mayPlace && speakers > 0) {
       schedule.awaitFurtherSpeakers();
     }
     return mayPlace;
+  }
+
+  /**
+   * Returns whether MetalLB has served this cluster until now, and the speaker of a working node has
+   * yet to report.
+   */
+  private boolean isMigrating(ClusterSnapshot snapshot) {
+    return planner.orElseThrow().hasNoPlanYet()
+        && snapshot.services().values().stream()
+            .anyMatch(service -> settings.manages(service) && MetalLbElection.appliesTo(service))
+        && ports.expectedSpeakers().get().stream()
+            .filter(node -> !inputs.speakers().containsKey(node))
+            .map(snapshot.nodes()::get)
+            .anyMatch(node -> node != null && !node.readyUnknown());
   }
 
   /** Tells the DHCP pools which Services need a lease, and which addresses are still in use. */

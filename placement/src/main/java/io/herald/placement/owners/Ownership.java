@@ -26,7 +26,7 @@ import java.util.Set;
  * changes, so that the newer owner wins if two nodes announce the address.
  *
  * <p>An address starts from the node through which its clients are connected. That is the first of
- * the following nodes. The first and the last count only if they could keep the address.
+ * the following nodes. All but the second count only if they could keep the address.
  *
  * <ol>
  *   <li>A node that has taken the address over, and reports a higher epoch than the previous plan
@@ -34,6 +34,7 @@ import java.util.Set;
  *   <li>The owner in the previous plan.
  *   <li>The last owner, if the address is not announced at present. Clients may still have that
  *       node's MAC address in their ARP caches, and connect through it as soon as a pod is ready.
+ *   <li>The node from which MetalLB announced the address, if no plan has had it yet.
  * </ol>
  *
  * <p>{@link MoveProposals} then proposes moves, and {@link MoveGate} decides. If several targets
@@ -123,6 +124,7 @@ final class Ownership {
       }
     }
     Optional<String> from =
+        before.isEmpty() ? ownerUnderMetalLb(address) :
         before.flatMap(
             planned ->
                 planned
@@ -130,6 +132,20 @@ final class Ownership {
                     .filter(node -> planned.isOwnedBy(node) || canReturnTo(address, node)));
     return new Decided(
         address, from, false, gate.decide(address, from, proposals.of(address, from)));
+  }
+
+  private Optional<String> ownerUnderMetalLb(EvaluatedAddress address) {
+    return address.users().stream()
+        .map(AddressUser::service)
+        .filter(service -> inUse.contains(address.address()) && MetalLbElection.appliesTo(service))
+        .findFirst()
+        .flatMap(
+            service ->
+                MetalLbElection.winner(
+                    service,
+                    address.eligibleNodes().all().stream()
+                        .map(EligibleNode::node)
+                        .filter(node -> canReturnTo(address, node))));
   }
 
   private boolean canReturnTo(EvaluatedAddress address, String node) {

@@ -6,7 +6,7 @@ import java.time.Duration;
  * Decides when a newly started allocator may make its first plan. It waits for a report from every
  * reachable speaker, because a speaker without one would count as dead and lose its addresses. The
  * very first plan of a cluster waits for a speaker on every Node, because the first speaker would
- * otherwise get all addresses and keep them. Either wait ends after {@link #WAIT}. Not thread-safe.
+ * otherwise get all addresses and keep them. Either wait ends after {@link #WAIT}, except in a migration. Not thread-safe.
  */
 public final class PlacementStart {
 
@@ -16,18 +16,18 @@ public final class PlacementStart {
    */
   public static final Duration WAIT = Duration.ofSeconds(3);
 
-  private enum State {
-    WAITING,
-    WAIT_OVER,
-    STARTED
-  }
+  /**
+   * How many times the wait is repeated for a speaker that is starting on a node from which MetalLB
+   * may have announced an address. Giving that address to another node would cut its connections.
+   */
+  static final int WAITS_IN_A_MIGRATION = 10;
 
-  private State state = State.WAITING;
+  private int waits;
+  private boolean started;
 
+  /** Records that {@link #WAIT} has passed once more. */
   public void endWait() {
-    if (state == State.WAITING) {
-      state = State.WAIT_OVER;
-    }
+    waits++;
   }
 
   /**
@@ -35,7 +35,7 @@ public final class PlacementStart {
    * plans.
    */
   public boolean hasStarted() {
-    return state == State.STARTED;
+    return started;
   }
 
   /**
@@ -43,14 +43,13 @@ public final class PlacementStart {
    *
    * @param speakers the number of live speakers that have reported
    * @param complete whether all expected speakers have reported
+   * @param migrating whether a speaker is still starting in a cluster that MetalLB has served
    */
-  public boolean tryStart(int speakers, boolean complete) {
+  public boolean tryStart(int speakers, boolean complete, boolean migrating) {
     if (speakers == 0) {
       return false;
     }
-    if (complete || state == State.WAIT_OVER) {
-      state = State.STARTED;
-    }
-    return hasStarted();
+    started |= complete || waits >= (migrating ? WAITS_IN_A_MIGRATION : 1);
+    return started;
   }
 }

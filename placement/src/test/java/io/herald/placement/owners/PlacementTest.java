@@ -39,6 +39,21 @@ class PlacementTest {
     assertThat(site.result.events()).isEmpty();
   }
 
+  /** The owners are those of {@code printf NODE#ADDRESS | sha256sum} with the lowest result. */
+  @ParameterizedTest
+  @CsvSource({"192.168.1.210, a b c, c", "192.168.1.211, a b c, a", "192.168.1.212, a b c, b", "192.168.1.213, a b c, b", "192.168.1.214, a b c, b", "192.168.1.215, a b c, b", "192.168.1.210, a b, b", "192.168.1.210, b c, c", "192.168.1.210, a c, c"})
+  void addressOfMetalLb_staysOnTheNodeThatMetalLbElected(
+      String address, String podNodes, String owner) {
+    Site site =
+        Site.with("a", "b", "c")
+            .servingOn("s", podNodes.split(" ", -1))
+            .service(service("s").local().ingress(address), address);
+    site.inUse.add(IpAddress.parse(address));
+
+    assertThat(site.place().owner(address)).isEqualTo(owner);
+    assertThat(site.place().owner(address)).isEqualTo(owner);
+  }
+
   @Test
   void addressInUseBeforeAnyPlan_neverHasTheFirstEpoch() {
     Site site = Site.with("a", "b").service(service("s"), VIP);

@@ -155,7 +155,7 @@ final class Allocator {
     boolean complete =
         cluster.speakers().stream().allMatch(host -> speakers.containsKey(host.name))
             && (!planner.hasNoPlanYet() || speakers.size() >= snapshot.nodes().size());
-    if (placementStart.tryStart(speakers.size(), complete)) {
+    if (placementStart.tryStart(speakers.size(), complete, false)) {
       place(List.copyOf(speakers.values()));
     }
   }
