@@ -20,5 +20,9 @@ resources:
   - rbac/role-binding.yaml
   - rbac/viewer-cluster-role.yaml
   - rbac/viewer-role.yaml
+  - keep-pools/policy.yaml
+  - dead-endpoints/policy/policy.yaml
+  - dead-endpoints/right/cluster-role.yaml
+  - dead-endpoints/right/cluster-role-binding.yaml
   - service.yaml
   - daemonset.yaml

@@ -11,7 +11,7 @@ imagePullSecrets: []
 # HERALD_SERVICES_CONFIG_MAP: config. A change restarts the speakers, one at a time.
 settings: {}
 
-# Whether to mark pods on dead nodes as not ready (docs/operating.md). Ignored before Kubernetes 1.30.
+# Whether to mark pods on dead nodes as not ready (docs/operating.md).
 withdrawDeadEndpoints: true
 
 speaker:
@@ -52,8 +52,9 @@ speaker:
     name: ""
     annotations: {}
   # Keeps TCP connections when an address moves. The speakers get the capability NET_ADMIN.
+  # Without a value, a new installation has the node rules, and an existing one keeps them on or off.
   nodeRules:
-    enabled: false
+    enabled: null
   # Lets Services with the annotation herald.io/spread use all nodes. This includes the node rules.
   spread:
     enabled: false

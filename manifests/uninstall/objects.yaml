@@ -1,6 +1,5 @@
-# These objects have only names, which is enough to delete them. The admission policy herald-dead-endpoints is not listed,
-# because kubectl would fail on its kind before Kubernetes 1.30. That policy has no effect without the permission that it
-# restricts, which is deleted first. The chart names that permission herald-mark-pods.
+# These objects have only names, which is enough to delete them. The permission herald-dead-endpoints is deleted before the
+# admission policy that restricts it. The policy herald-keep-pools stays with the pools.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -10,16 +9,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: herald-dead-endpoints
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: herald-mark-pods
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: herald-mark-pods
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -89,3 +78,13 @@ kind: ServiceAccount
 metadata:
   name: speaker
   namespace: herald-system
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: herald-dead-endpoints
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: herald-dead-endpoints

@@ -5,7 +5,7 @@ file, so they also appear as comments above the DaemonSet.
 {{- define "herald.notes" -}}
 {{- $speaker := .Values.speaker }}
 {{- $container := include "herald.defaults" . | fromYaml }}
-{{- if not (or ($speaker.nodeRules).enabled ($speaker.spread).enabled) }}
+{{- if not (include "herald.nodeRules" .) }}
 NOTE: The node rules are off, so every move of an address cuts its connections, and a takeover waits until its node has certainly failed. Set speaker.nodeRules.enabled=true to turn them on, which gives the speakers the capability NET_ADMIN.
 {{- end }}
 {{- with ($speaker.resources).limits }}
@@ -70,6 +70,12 @@ Without effect, since {{ $reason }}: {{ join " " . }}
 {{- if and (.Values.frrk8s | default dict).enabled (not $speaker.frr.enabled) }}
 {{- fail "frrk8s.enabled is true, but Herald does not use frr-k8s: set speaker.frr.enabled=true for BGP, or frrk8s.enabled=false for layer 2 only" }}
 {{- end }}
+{{- /* MetalLB's chart needs no value for BGP, so its values would silently end all sessions. */}}
+{{- if and .Release.IsUpgrade (not $speaker.frr.enabled) (.Capabilities.APIVersions.Has "metallb.io/v1beta2") }}
+{{- if and (not (lookup "apps/v1" "DaemonSet" .Release.Namespace "speaker")) (lookup "metallb.io/v1beta2" "BGPPeer" .Release.Namespace "").items }}
+{{- fail "there are BGPPeers, but Herald announces over BGP only with FRR: set speaker.frr.enabled=true, or delete the BGPPeers" }}
+{{- end }}
+{{- end }}
 {{- if .Values.configInline }}
 {{- fail "configInline is not supported: create IPAddressPools instead, or put its content into the ConfigMap \"config\" under the key \"config\"" }}
 {{- end }}
@@ -82,6 +88,10 @@ Without effect, since {{ $reason }}: {{ join " " . }}
 {{- if and $limit (include "herald.less" (list $limit (get $requests $name))) }}
 {{- $problems = append $problems (printf "speaker.resources.limits.%s is %v, less than the request of %v: %s, and no less than the request" $name $limit (get $requests $name) $fix) }}
 {{- end }}
+{{- end }}
+{{- $memory := (($speaker.resources).limits).memory }}
+{{- if and $memory (not $problems) (include "herald.less" (list $memory "128Mi")) (not (hasSuffix "-native" (toString $speaker.image.tag))) }}
+{{- $problems = append $problems (printf "speaker.resources.limits.memory is %v, but no speaker can start with less than 128Mi: %s" $memory $fixes.memory) }}
 {{- end }}
 {{- with $problems }}
 {{- fail (join "; " .) }}

@@ -31,20 +31,28 @@ chart, such as speaker.logLevel.
 {{- if hasKey $settings $withdraw }}
 {{- fail (printf "settings.%s: give withdrawDeadEndpoints instead, which brings the objects that it takes" $withdraw) }}
 {{- end }}
-{{- if not (include "herald.withdraws" .) }}
+{{- if not .Values.withdrawDeadEndpoints }}
 {{- $_ := set $settings $withdraw "false" }}
 {{- end }}
 {{- toYaml $settings }}
 {{- end }}
 
-{{- /* Renders "true" if the speakers are to mark pods on dead nodes as not ready, and otherwise nothing. */ -}}
-{{- define "herald.withdraws" }}
-{{- if and .Values.withdrawDeadEndpoints (include "herald.hasPolicies" .) }}true{{ end }}
+{{- /*
+Renders "true" if the speakers get the node rules, and otherwise nothing. Without a value, running speakers keep what they have,
+because a cluster that forbids NET_ADMIN would refuse their new pods.
+*/ -}}
+{{- define "herald.nodeRules" }}
+{{- $enabled := (.Values.speaker.nodeRules).enabled }}
+{{- if not (kindIs "bool" $enabled) }}
+{{- $pod := (((lookup "apps/v1" "DaemonSet" .Release.Namespace "speaker").spec).template) | default dict }}
+{{- $enabled = ne (get (($pod.metadata).labels | default dict) "app.kubernetes.io/name") "herald" }}
+{{- range ($pod.spec).containers }}
+{{- if and (eq .name "speaker") (has "NET_ADMIN" (((.securityContext).capabilities).add | default list)) }}
+{{- $enabled = true }}
 {{- end }}
-
-{{- /* Renders "true" if the cluster has ValidatingAdmissionPolicies (Kubernetes 1.30 or newer), and otherwise nothing. */ -}}
-{{- define "herald.hasPolicies" }}
-{{- if semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}true{{ end }}
+{{- end }}
+{{- end }}
+{{- if or $enabled (.Values.speaker.spread).enabled }}true{{ end }}
 {{- end }}
 
 {{- /* Renders the name of the speakers' service account. */ -}}

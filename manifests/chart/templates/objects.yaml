@@ -4,7 +4,7 @@
 {{- $overlay := $speaker.frr.onNode | ternary "bgp-frr-on-node" ($speaker.frr.enabled | ternary "bgp" "base") }}
 {{- if ($speaker.spread | default dict).enabled }}
 {{- $overlay = printf "%s-spread" $overlay | trimPrefix "base-" }}
-{{- else if ($speaker.nodeRules | default dict).enabled }}
+{{- else if include "herald.nodeRules" . }}
 {{- $overlay = printf "%s-node-rules" $overlay | trimPrefix "base-" }}
 {{- end }}
 {{- $left := list }}

@@ -1,8 +1,5 @@
-# This admission policy restricts the permission in ../right to marking pods as not ready, and undoing that. It needs
-# Kubernetes 1.30 or newer. Apply the policy first, and the permission only if that has succeeded:
-#
-#   kubectl apply -k manifests/dead-endpoints/policy && kubectl apply -k manifests/dead-endpoints/right
+# Selects one part of the base, to apply or delete it alone. The deprecated field "bases" works with kubectl 1.20 too.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-resources:
-  - policy.yaml
+bases:
+  - ../../base/dead-endpoints/policy

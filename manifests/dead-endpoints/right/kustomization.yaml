@@ -1,6 +1,5 @@
-# Lets the speakers mark pods on dead nodes as not ready. Apply ../policy first, which restricts this permission.
+# Selects one part of the base, to apply or delete it alone. The deprecated field "bases" works with kubectl 1.20 too.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-resources:
-  - cluster-role.yaml
-  - cluster-role-binding.yaml
+bases:
+  - ../../base/dead-endpoints/right

@@ -10,7 +10,6 @@ import io.herald.runtime.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -32,9 +31,6 @@ public final class MarkingPermission {
    */
   private static final Duration MAX_AGE = Duration.ofMinutes(3);
 
-  /** The first minor version of Kubernetes with the admission policies that marking requires. */
-  private static final int FIRST_MINOR_VERSION = 30;
-
   private final KubernetesSettings settings;
   private final PolledValue<Boolean> missing;
 
@@ -48,9 +44,8 @@ public final class MarkingPermission {
   }
 
   /**
-   * Returns whether the permission is missing on a Kubernetes that supports marking, or empty if
-   * there is no recent answer. A call starts a check in the background if none has started in the
-   * last minute, and does not wait for it.
+   * Returns whether the permission is missing, or empty if there is no recent answer. A call starts
+   * a check in the background if none has started in the last minute, and does not wait for it.
    */
   public Optional<Boolean> isMissing() {
     return missing.get();
@@ -66,11 +61,8 @@ public final class MarkingPermission {
       if (!Json.text(Json.child(review, "status"), "evaluationError").isEmpty()) {
         return Optional.empty();
       }
-      JsonObject version = connection.get("/version", Map.of(), AllocatorAccess.TIMEOUT);
-      // Some distributions append a plus sign to the minor version.
-      int minor = Integer.parseInt(Json.text(version, "minor").replace("+", ""));
-      return Optional.of(minor >= FIRST_MINOR_VERSION);
-    } catch (IOException | ApiException | JsonParseException | NumberFormatException e) {
+      return Optional.of(true);
+    } catch (IOException | ApiException | JsonParseException e) {
       log.atDebug().setCause(e).log("could not check the permission to mark pods");
       return Optional.empty();
     }

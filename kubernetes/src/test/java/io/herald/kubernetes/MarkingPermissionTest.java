@@ -36,12 +36,10 @@ class MarkingPermissionTest {
     server.close();
   }
 
-  private void answer(boolean allowed, String error, String minor) {
+  private void answer(boolean allowed, String error) {
     String review =
         "{\"status\": {\"allowed\": %s, \"evaluationError\": \"%s\"}}".formatted(allowed, error);
-    String version = "{\"major\": \"1\", \"minor\": \"%s\"}".formatted(minor);
-    server.interceptor =
-        request -> new Answer(200, request.path().equals("/version") ? version : review, Map.of());
+    server.interceptor = request -> new Answer(200, review, Map.of());
   }
 
   private Optional<Boolean> isMissingAt(int seconds) {
@@ -51,26 +49,22 @@ class MarkingPermissionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "true, '', 34, false",
-    "false, '', 34, true",
-    "false, '', 30+, true",
-    "false, '', 29, false",
-    "false, '', '',",
-    "false, the webhook has failed, 34,",
-    "true, the webhook has failed, 34, false"
+    "true, '', false",
+    "false, '', true",
+    "false, the webhook has failed,",
+    "true, the webhook has failed, false"
   })
-  void isMissing_followsTheReviewAndTheVersion(
-      boolean allowed, String error, String minor, Boolean missing) {
-    answer(allowed, error, minor);
+  void isMissing_followsTheReview(boolean allowed, String error, Boolean missing) {
+    answer(allowed, error);
 
     assertThat(permission.isMissing()).isEqualTo(Optional.ofNullable(missing));
   }
 
   @Test
   void isMissing_calledOften_asksOnceAMinute() {
-    answer(true, "", "34");
+    answer(true, "");
     assertThat(isMissingAt(0)).contains(false);
-    answer(false, "", "34");
+    answer(false, "");
 
     assertThat(isMissingAt(59)).contains(false);
     assertThat(server.requests).hasSize(1);
@@ -79,7 +73,7 @@ class MarkingPermissionTest {
 
   @Test
   void isMissing_serverFails_forgetsTheAnswerAfterThreeMinutes() {
-    answer(false, "", "34");
+    answer(false, "");
     assertThat(isMissingAt(0)).contains(true);
     server.interceptor = request -> Answer.status(503, "unavailable");
 

@@ -31,19 +31,19 @@ public final class DeadEndpointsCheck {
    * The objects that determine the speakers' permissions.
    *
    * @param account the speakers' service account in {@code namespace}
-   * @param policyBindings empty if the API server does not support admission policies
+   * @param policyBindings all ValidatingAdmissionPolicyBindings
    * @param roles all ClusterRoles
    * @param roleBindings all ClusterRoleBindings
    */
   public record Permissions(
       String namespace,
       String account,
-      Optional<List<Tree>> policyBindings,
+      List<Tree> policyBindings,
       List<Tree> roles,
       List<Tree> roleBindings) {
 
     private boolean hasPolicy() {
-      return policyBindings.orElse(List.of()).stream()
+      return policyBindings.stream()
           .anyMatch(binding -> binding.at("spec").text("policyName").equals(POLICY));
     }
 
@@ -105,11 +105,6 @@ public final class DeadEndpointsCheck {
    * restricts it is installed.
    */
   public static Optional<Problem> findingWhenEnabled(Permissions permissions) {
-    if (permissions.policyBindings().isEmpty()) {
-      return warning(
-          "withdrawing dead endpoints needs Kubernetes 1.30 or newer" + CONSEQUENCE,
-          "update Kubernetes, or set HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS to false");
-    }
     boolean permitted = permissions.mayPatch();
     if (permitted && permissions.hasPolicy()) {
       return Optional.empty();

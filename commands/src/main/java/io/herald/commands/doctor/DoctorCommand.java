@@ -301,7 +301,9 @@ public final class DoctorCommand extends ClusterSubcommand {
           new DeadEndpointsCheck.Permissions(
               client.namespace(),
               account,
-              policyBindings(client),
+              client
+                  .cluster()
+                  .list("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"),
               client.cluster().list(roles + "s"),
               client.cluster().list(roles + "bindings")));
     } catch (AccessException e) {
@@ -317,18 +319,6 @@ public final class DoctorCommand extends ClusterSubcommand {
    * Lists the ValidatingAdmissionPolicyBindings, or returns empty if the API server is too old to
    * have them.
    */
-  private static Optional<List<Tree>> policyBindings(HeraldClient client) throws AccessException {
-    String path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings";
-    try {
-      return Optional.of(client.cluster().list(path));
-    } catch (AccessException e) {
-      if (e.isNotFound()) {
-        return Optional.empty();
-      }
-      throw e;
-    }
-  }
-
   private static List<Tree> list(HeraldClient client, ProgressLine progress, String path)
       throws IOException {
     return list(client, progress, path, Map.of());

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 record ClusterFacts(
     String version,
     boolean openShift,
-    boolean hasAdmissionPolicies,
     String namespace,
     Optional<Tree> namespaceObject,
     List<Tree> speakers,
@@ -54,12 +53,11 @@ record ClusterFacts(
 
   private static final String ADMISSION = "/apis/admissionregistration.k8s.io/v1";
 
-  /** Returns the facts of an empty cluster that runs Kubernetes 1.30 or later. */
+  /** Returns the facts of an empty cluster. */
   static ClusterFacts assumed(@Nullable String givenNamespace) {
     return new ClusterFacts(
         "",
         false,
-        true,
         givenNamespace == null ? ManifestRenderer.DEFAULT_NAMESPACE : givenNamespace,
         Optional.empty(),
         List.of(),
@@ -94,8 +92,6 @@ record ClusterFacts(
     return new ClusterFacts(
         version,
         cluster.find("/apis/security.openshift.io").isPresent(),
-        cluster.get(ADMISSION).objects("resources").stream()
-            .anyMatch(resource -> resource.text("name").equals("validatingadmissionpolicies")),
         namespace,
         cluster.find(core),
         speakers,

@@ -282,10 +282,7 @@ final class ClusterInstaller {
     for (List<Tree> group : plan.policies()) {
       writer.apply(group);
     }
-    if (!facts.hasAdmissionPolicies()) {
-      print.accept(
-          "note: before Kubernetes 1.30 Herald cannot mark the pods of a dead node as not ready");
-    }
+
     writer.awaitCrds(plan.prerequisites());
     writer.apply(plan.pool());
     state =

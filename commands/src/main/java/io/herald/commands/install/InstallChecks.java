@@ -20,9 +20,8 @@ import java.util.stream.Stream;
 /** Checks whether Herald can be installed into a cluster. It does no I/O. */
 final class InstallChecks {
 
-  /** The Kubernetes versions whose API servers reject the validation rules of Herald's CRDs. */
-  private static final Pattern TOO_OLD =
-      Pattern.compile("v(1\\.(26\\.[0-8]|27\\.[0-5]|28\\.[01]|(1?\\d|2[0-5])\\.\\d+))(\\D.*)?");
+  /** The Kubernetes versions before 1.30, which have no admission policies. */
+  private static final Pattern TOO_OLD = Pattern.compile("v(1\\.[12]?\\d\\.\\d+)(\\D.*)?");
 
   private static final int MAX_NAMED = 3;
 
@@ -100,7 +99,7 @@ final class InstallChecks {
     Matcher old = TOO_OLD.matcher(facts.version());
     if (old.matches()) {
       findings.problem(
-          "Kubernetes " + old.group(1) + " rejects Herald's CRDs; upgrade it to 1.29 or newer");
+          "Kubernetes " + old.group(1) + " is too old for Herald; upgrade it to 1.30 or newer");
     }
   }
 

@@ -121,8 +121,7 @@ public final class InstallCommand extends Subcommand {
             InstallException.UNAVAILABLE,
             "cannot reach the cluster; check KUBECONFIG: " + e.getMessage());
       }
-      say(
-          "note: no cluster can be reached, so these objects are for a new installation on Kubernetes 1.30 or later");
+      say("note: no cluster can be reached, so these objects are for a new installation");
       return ClusterFacts.assumed(options.namespace);
     }
   }

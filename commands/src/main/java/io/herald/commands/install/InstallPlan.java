@@ -41,7 +41,7 @@ record InstallPlan(
         renderer.prerequisites(features, facts.openShift()),
         manifest,
         OperatorEdits.addTo(manifest, facts.installed(), options).withFalse(keptOff),
-        facts.hasAdmissionPolicies() ? renderer.policies() : List.of(),
+        renderer.policies(),
         newPool ? RequestedPool.objects(options, features, facts.namespace()) : List.of());
   }
 

@@ -128,23 +128,18 @@ final class InstallWriter {
     }
   }
 
-  /**
-   * Deletes the permissions of BGP if the plan does not have them, and the Helm chart's permission
-   * to mark pods, which the plan has under another name.
-   */
+  /** Deletes the permissions of BGP if the plan does not have them. */
   void prune(InstallPlan plan, String namespace) throws AccessException {
-    if (plan.features().frr() == InstallFeatures.Frr.NOWHERE) {
-      deletePermission("namespaces/" + namespace + "/", "role", BGP_ROLE);
+    if (plan.features().frr() != InstallFeatures.Frr.NOWHERE) {
+      return;
     }
-    deletePermission("", "clusterrole", "herald-mark-pods");
-  }
-
-  private void deletePermission(String scope, String role, String name) throws AccessException {
-    for (String kind : List.of(role + "binding", role)) {
-      String path = "/apis/rbac.authorization.k8s.io/v1/%s%ss/%s".formatted(scope, kind, name);
+    for (String kind : List.of("rolebinding", "role")) {
+      String path =
+          "/apis/rbac.authorization.k8s.io/v1/namespaces/%s/%ss/%s"
+              .formatted(namespace, kind, BGP_ROLE);
       if (cluster.find(path).isPresent()) {
         cluster.delete(path);
-        print.accept(kind + ".rbac.authorization.k8s.io/" + name + " deleted");
+        print.accept(kind + ".rbac.authorization.k8s.io/" + BGP_ROLE + " deleted");
       }
     }
   }

@@ -30,7 +30,7 @@ final class ManifestRenderer {
   /** Returns the objects that must exist before the DaemonSet: the namespace, CRDs and roles. */
   List<Tree> prerequisites(InstallFeatures features, boolean openShift) throws IOException {
     List<Tree> objects = new ArrayList<>(overlay(features));
-    objects.removeIf(ManifestRenderer::isDaemonSet);
+    objects.removeIf(object -> isDaemonSet(object) || isAmongPolicies(object));
     if (openShift) {
       objects.addAll(render(source.directory().resolve("openshift"), namespace));
     }
@@ -66,10 +66,9 @@ final class ManifestRenderer {
     String inPolicies = namespace.equals("metallb-system") ? DEFAULT_NAMESPACE : namespace;
     List<List<Tree>> groups = new ArrayList<>();
     for (String name : List.of("keep-pools", "dead-endpoints/policy", "dead-endpoints/right")) {
-      Path directory = source.directory().resolve(name);
-      if (Files.exists(directory)) {
-        groups.add(render(directory, name.endsWith("right") ? namespace : inPolicies));
-      }
+      groups.add(
+          render(
+              source.directory().resolve(name), name.endsWith("right") ? namespace : inPolicies));
     }
     return groups;
   }
@@ -112,6 +111,10 @@ final class ManifestRenderer {
     return DocumentReader.read("the manifests", yaml).stream()
         .map(document -> Tree.of(document.content()))
         .toList();
+  }
+
+  private static boolean isAmongPolicies(Tree object) {
+    return object.at("metadata").text("name").matches("herald-(keep-pools|dead-endpoints).*");
   }
 
   private static boolean isDaemonSet(Tree object) {

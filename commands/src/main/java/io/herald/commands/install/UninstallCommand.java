@@ -10,8 +10,6 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.speaker.status.SpeakerPod;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -32,12 +30,6 @@ import picocli.CommandLine.Option;
       Subcommand.INTERNAL_ERROR
     })
 public final class UninstallCommand extends ClusterSubcommand {
-
-  /**
-   * The files with the objects to delete. The permissions go before the policy that restricts them.
-   */
-  private static final List<String> FILES =
-      List.of("uninstall/objects.yaml", "dead-endpoints/policy/policy.yaml");
 
   @Option(names = "--dry-run", description = "Print the objects without deleting them.")
   private boolean dryRun;
@@ -89,15 +81,10 @@ public final class UninstallCommand extends ClusterSubcommand {
   }
 
   private static List<Tree> objects(String namespace) throws IOException {
-    List<Tree> objects = new ArrayList<>();
     try (TemporaryFolder folder = new TemporaryFolder()) {
-      Path manifests = ManifestSource.extract(folder.path());
-      for (String file : FILES) {
-        String text = Files.readString(manifests.resolve(file));
-        objects.addAll(
-            ManifestRenderer.parse(text.replace(ManifestRenderer.DEFAULT_NAMESPACE, namespace)));
-      }
+      String text =
+          Files.readString(ManifestSource.extract(folder.path()).resolve("uninstall/objects.yaml"));
+      return ManifestRenderer.parse(text.replace(ManifestRenderer.DEFAULT_NAMESPACE, namespace));
     }
-    return objects;
   }
 }

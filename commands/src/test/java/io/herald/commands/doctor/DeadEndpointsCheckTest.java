@@ -31,14 +31,14 @@ class DeadEndpointsCheckTest {
     Tree binding =
         Tree.parse(
             """
-            {"metadata": {"name": "herald-mark-pods"}, "roleRef": {"name": "%s"},
+            {"metadata": {"name": "my-binding"}, "roleRef": {"name": "%s"},
              "subjects": [{"kind": "ServiceAccount", "name": "speaker", "namespace": "%s"}]}
             """
                 .formatted(role, boundTo));
     return new DeadEndpointsCheck.Permissions(
         namespace,
         "speaker",
-        Optional.of(policy ? List.of(POLICY) : List.of()),
+        policy ? List.of(POLICY) : List.of(),
         List.of(ROLE),
         List.of(binding));
   }
@@ -55,7 +55,7 @@ class DeadEndpointsCheckTest {
   void featureOff_theFixNamesTheBindingThatExists() {
     var permissions = permissions("herald-system", false, "herald-system", "herald-dead-endpoints");
     assertThat(DeadEndpointsCheck.findingWhenDisabled(permissions).orElseThrow().fix())
-        .startsWith("kubectl delete clusterrolebinding herald-mark-pods,");
+        .startsWith("kubectl delete clusterrolebinding my-binding,");
   }
 
   @Test
@@ -83,18 +83,6 @@ class DeadEndpointsCheckTest {
                           + " && kubectl apply -k manifests/dead-endpoints/"
                           + folder);
             });
-  }
-
-  @Test
-  void kubernetesWithoutPolicies_reportsWhichVersionHasThem() {
-    assertThat(
-            DeadEndpointsCheck.findingWhenEnabled(
-                new DeadEndpointsCheck.Permissions(
-                    "herald-system", "speaker", Optional.empty(), List.of(), List.of())))
-        .hasValueSatisfying(
-            finding ->
-                assertThat(finding.message() + finding.fix())
-                    .contains("1.30 or newer", "WITHDRAW_DEAD_ENDPOINTS to false"));
   }
 
   /** Speakers of earlier releases neither report the feature nor implement it. */

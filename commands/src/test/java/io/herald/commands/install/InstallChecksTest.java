@@ -39,7 +39,6 @@ class InstallChecksTest {
     return new ClusterFacts(
         version,
         false,
-        true,
         "herald-system",
         Optional.empty(),
         speakers,
@@ -75,13 +74,11 @@ class InstallChecksTest {
     "v1.9.3, true",
     "v1.25.16, true",
     "v1.26.8+k3s1, true",
-    "v1.26.15, false",
-    "v1.28.1, true",
-    "v1.28.10-eks, false",
-    "v1.29.0, false",
+    "v1.29.15-eks, true",
+    "v1.30.0, false",
     "v1.100.0, false"
   })
-  void kubernetesThatRejectsTheCrds_isAProblem(String given, boolean rejects) {
+  void kubernetesWithoutAdmissionPolicies_isAProblem(String given, boolean rejects) {
     version = given;
 
     assertThat(check("").startsWith("problem: Kubernetes 1.")).isEqualTo(rejects);

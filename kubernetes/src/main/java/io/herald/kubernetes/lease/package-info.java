@@ -4,9 +4,7 @@
  *
  * <p>The default durations are those of Kubernetes' own controllers. However, the API server gives
  * priority to those controllers' Leases, whereas Herald's requests share a queue with all other
- * service accounts. A FlowSchema would fix that, but Herald cannot ship one: no version of that API
- * is served by all Kubernetes releases from 1.25 on, and {@code kubectl apply -k} fails on an
- * unknown kind. Instead, a holder whose renewals were delayed by an overload keeps the Lease if no
+ * service accounts. So a holder whose renewals were delayed by an overload keeps the Lease if no
  * other process has taken it.
  *
  * <p>In rare cases, the server applies an allocator's write after the Lease has passed to the next

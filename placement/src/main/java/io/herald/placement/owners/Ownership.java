@@ -124,12 +124,13 @@ final class Ownership {
       }
     }
     Optional<String> from =
-        before.isEmpty() ? ownerUnderMetalLb(address) :
-        before.flatMap(
-            planned ->
-                planned
-                    .lastOwner()
-                    .filter(node -> planned.isOwnedBy(node) || canReturnTo(address, node)));
+        before.isEmpty()
+            ? ownerUnderMetalLb(address)
+            : before.flatMap(
+                planned ->
+                    planned
+                        .lastOwner()
+                        .filter(node -> planned.isOwnedBy(node) || canReturnTo(address, node)));
     return new Decided(
         address, from, false, gate.decide(address, from, proposals.of(address, from)));
   }

@@ -6,7 +6,8 @@ import java.time.Duration;
  * Decides when a newly started allocator may make its first plan. It waits for a report from every
  * reachable speaker, because a speaker without one would count as dead and lose its addresses. The
  * very first plan of a cluster waits for a speaker on every Node, because the first speaker would
- * otherwise get all addresses and keep them. Either wait ends after {@link #WAIT}, except in a migration. Not thread-safe.
+ * otherwise get all addresses and keep them. Either wait ends after {@link #WAIT}, except in a
+ * migration. Not thread-safe.
  */
 public final class PlacementStart {
 

@@ -41,7 +41,17 @@ class PlacementTest {
 
   /** The owners are those of {@code printf NODE#ADDRESS | sha256sum} with the lowest result. */
   @ParameterizedTest
-  @CsvSource({"192.168.1.210, a b c, c", "192.168.1.211, a b c, a", "192.168.1.212, a b c, b", "192.168.1.213, a b c, b", "192.168.1.214, a b c, b", "192.168.1.215, a b c, b", "192.168.1.210, a b, b", "192.168.1.210, b c, c", "192.168.1.210, a c, c"})
+  @CsvSource({
+    "192.168.1.210, a b c, c",
+    "192.168.1.211, a b c, a",
+    "192.168.1.212, a b c, b",
+    "192.168.1.213, a b c, b",
+    "192.168.1.214, a b c, b",
+    "192.168.1.215, a b c, b",
+    "192.168.1.210, a b, b",
+    "192.168.1.210, b c, c",
+    "192.168.1.210, a c, c"
+  })
   void addressOfMetalLb_staysOnTheNodeThatMetalLbElected(
       String address, String podNodes, String owner) {
     Site site =

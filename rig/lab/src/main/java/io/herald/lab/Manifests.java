@@ -20,9 +20,9 @@ final class Manifests {
           "manifests/base/namespace.yaml",
           "manifests/base/crds",
           "manifests/base/rbac",
-          "manifests/dead-endpoints/policy/policy.yaml",
-          "manifests/dead-endpoints/right/cluster-role.yaml",
-          "manifests/dead-endpoints/right/cluster-role-binding.yaml");
+          "manifests/base/dead-endpoints/policy/policy.yaml",
+          "manifests/base/dead-endpoints/right/cluster-role.yaml",
+          "manifests/base/dead-endpoints/right/cluster-role-binding.yaml");
 
   private Manifests() {}
 

@@ -99,7 +99,7 @@ public final class ClusterCommand implements Callable<Integer> {
       paramLabel = "VERSION",
       defaultValue = "",
       description =
-          "another version than the one that is built, such as 1.29.4; micromamba installs it")
+          "another version than the one that is built, such as 1.30.3; micromamba installs it")
   private String kubernetes = "";
 
   @Option(
@@ -154,8 +154,7 @@ public final class ClusterCommand implements Callable<Integer> {
     out.println("  export KUBECONFIG=" + cluster.controlPlane().kubeconfig());
     out.println("  bin/cluster load image/target/herald-image.tar");
     out.println("  kubectl apply -k target/manifests/base");
-    out.println("  kubectl apply -k manifests/dead-endpoints/policy &&");
-    out.println("    kubectl apply -k manifests/dead-endpoints/right");
+
     out.println("  bin/cluster shell client         the client; a node likewise");
     out.println("  bin/cluster power-off " + first + "   more: bin/cluster --help");
     out.println(

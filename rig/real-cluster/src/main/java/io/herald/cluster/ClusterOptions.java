@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param nodes the number of nodes, up to 189; with 0, only the control plane runs
  * @param images image archives that every node loads before anything is scheduled to it
- * @param kubernetes a version such as 1.29.4, or empty for the version that is built
+ * @param kubernetes a version such as 1.30.3, or empty for the version that is built
  * @param clusterNetwork whether node IPs, pod routes, the API server and the speakers are on a
  *     second interface and switch
  * @param controlPlaneNodes how many nodes run the control plane; with 0, it runs on a separate host

@@ -338,9 +338,7 @@ public final class RealCluster implements Rig, AutoCloseable {
 
   /** Installs Herald from another folder of {@code manifests}, such as an overlay. */
   public void installHerald(String folder) {
-    for (var part : List.of(folder, "dead-endpoints/policy", "dead-endpoints/right")) {
-      kubectl("apply", "-k", "manifests/" + part).orThrow("installing " + part);
-    }
+    kubectl("apply", "-k", "manifests/" + folder).orThrow("installing " + folder);
     skipUpdateTrials();
   }
 

@@ -112,12 +112,11 @@ class ChartIT {
 
     var permission = "get clusterroles,clusterrolebindings -o name";
     assertThat(herald.kubectl(permission).lines())
-        .filteredOn(name -> name.endsWith("/herald-mark-pods"))
+        .filteredOn(name -> name.endsWith("/herald-dead-endpoints"))
         .hasSize(2);
 
     helm("helm uninstall herald", "-n herald-system");
-    assertThat(herald.kubectl(permission))
-        .doesNotContain("herald-dead-endpoints", "herald-mark-pods");
+    assertThat(herald.kubectl(permission)).doesNotContain("herald-dead-endpoints");
     assertThat(herald.kubectl("-n herald-system get daemonsets,ipaddresspools -o name").lines())
         .containsExactly("ipaddresspool.metallb.io/lan");
 

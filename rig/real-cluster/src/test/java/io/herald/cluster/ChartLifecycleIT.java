@@ -15,11 +15,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Follows the permission to mark pods through Helm's life cycle, on an API server without nodes. It
- * begins with the chart of 0.7.0, whose hooks create the permission.
+ * begins with the chart of 0.8.0, which has another name for the permission, and no node rules.
  */
 @NeedsRoot
 class ChartLifecycleIT {
-  private static final String WITH_HOOKS = "f542476f";
+  private static final String LAST_RELEASE = "d007cff0";
+  private static final String PERMISSION = "herald-dead-endpoints";
 
   @TempDir Path folder;
   private RealCluster cluster;
@@ -39,32 +40,49 @@ class ChartLifecycleIT {
       cluster = started;
       helm = helm(major);
 
-      assertGrantedBy("install herald " + earlier + " --create-namespace", "herald-dead-endpoints");
-      assertGrantedBy("upgrade herald " + chart, "herald-mark-pods");
-      assertGrantedBy("rollback herald 1", "herald-dead-endpoints");
-      assertGrantedBy("rollback herald 2", "herald-mark-pods");
-      assertGrantedBy("upgrade herald " + chart + " --set withdrawDeadEndpoints=false");
+      assertGrantedBy("install herald " + earlier + " --create-namespace", "herald-mark-pods");
+      // An operator who has protected the pools by hand can upgrade too.
+      kubectl("apply -k " + Checkout.file("manifests/keep-pools"));
+      assertGrantedBy("upgrade herald " + chart, PERMISSION);
+      assertThat(hasNodeRules()).as("an upgrade keeps them off").isFalse();
+      assertGrantedBy("rollback herald 1", "herald-mark-pods");
+      assertGrantedBy("rollback herald 2", PERMISSION);
+      assertGrantedBy(
+          "upgrade herald "
+              + chart
+              + " --set withdrawDeadEndpoints=false,speaker.nodeRules.enabled=true");
 
       // The speakers' DaemonSet exists, so the policy must be created before the permission.
       kubectl("delete -k " + Checkout.file("manifests/dead-endpoints/policy"));
-      assertGrantedBy("upgrade herald " + chart + " --reset-values", "herald-mark-pods");
-      assertThat(version("validatingadmissionpolicybinding/herald-dead-endpoints"))
-          .isLessThan(version("clusterrolebinding/herald-mark-pods"));
-      assertGrantedBy("upgrade herald " + chart, "herald-mark-pods");
+      kubectl("delete -k " + Checkout.file("manifests/keep-pools"));
+      assertGrantedBy("upgrade herald " + chart + " --reset-values", PERMISSION);
+      assertThat(hasNodeRules()).as("an upgrade keeps them on").isTrue();
+      assertThat(version("validatingadmissionpolicybinding/" + PERMISSION))
+          .isLessThan(version("clusterrolebinding/" + PERMISSION));
+      assertGrantedBy("upgrade herald " + chart, PERMISSION);
 
       assertGrantedBy("uninstall herald");
-      assertThat(
-              kubectl("get validatingadmissionpolicies,validatingadmissionpolicybindings -o name")
-                  .lines())
-          .hasSize(2);
+      assertThat(kubectl("get validatingadmissionpolicies -o name").lines()).hasSize(2);
+      assertGrantedBy("install herald " + chart, PERMISSION);
+      assertThat(hasNodeRules()).as("a new installation has them").isTrue();
     }
+  }
+
+  private boolean hasNodeRules() {
+    return kubectl("-n lb get daemonset speaker -o jsonpath={.spec}").contains("NET_ADMIN");
   }
 
   private String earlierChart() {
     var script = "git -C \"$1\" archive $3 | tar -x -C \"$2\" && \"$2/bin/chart\"";
     return Chart.run(
-            "sh", "-c", script, "sh", Checkout.file(".").toString(), folder.toString(), WITH_HOOKS)
-        .orThrow("the chart of " + WITH_HOOKS)
+            "sh",
+            "-c",
+            script,
+            "sh",
+            Checkout.file(".").toString(),
+            folder.toString(),
+            LAST_RELEASE)
+        .orThrow("the chart of " + LAST_RELEASE)
         .strip();
   }
 

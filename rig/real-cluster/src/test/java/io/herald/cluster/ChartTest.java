@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -85,9 +84,11 @@ final class ChartTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', base",
-    "--set speaker.frr.enabled=true, overlays/bgp",
-    "--set speaker.frr.enabled=true --set speaker.frr.onNode=true, overlays/bgp-frr-on-node",
+    "'', overlays/node-rules",
+    "--set speaker.nodeRules.enabled=false, base",
+    "--set speaker.frr.enabled=true, overlays/bgp-node-rules",
+    "--set speaker.frr.enabled=true --set speaker.nodeRules.enabled=false, overlays/bgp",
+    "--set speaker.frr.enabled=true --set speaker.frr.onNode=true, overlays/bgp-frr-on-node-node-rules",
     "--set speaker.nodeRules.enabled=true, overlays/node-rules",
     "--set speaker.nodeRules.enabled=true --set speaker.frr.enabled=true, overlays/bgp-node-rules",
     "--set speaker.nodeRules.enabled=true --set speaker.spread.enabled=true, overlays/spread",
@@ -99,7 +100,8 @@ final class ChartTest {
     var expected = kustomize(Checkout.file("manifests/" + overlay).toString());
     expected.removeIf(object -> Json.text(object, "kind").equals("Namespace"));
     for (var object : expected) {
-      if (Json.text(object, "kind").equals("CustomResourceDefinition")) {
+      if (Json.text(object, "kind")
+          .matches("CustomResourceDefinition|ValidatingAdmissionPolicy.*")) {
         Json.child(object, "metadata", "annotations").put("helm.sh/resource-policy", "keep");
       } else if (Json.text(object, "kind").equals("DaemonSet")) {
         Json.child(object, "metadata", "annotations").put("herald.io/chart-dhcp", "disabled");
@@ -109,9 +111,10 @@ final class ChartTest {
       }
     }
 
-    assertThat(objects(options))
-        .filteredOn(object -> !isAboutDeadEndpoints(object))
-        .containsExactlyInAnyOrderElementsOf(expected);
+    // The chart knows the speakers' namespace, so its policy restricts no other account.
+    var rendered =
+        template(options).orThrow("helm template").replace(":herald-system:speaker", ":speaker");
+    assertThat(Json.readAll(rendered)).containsExactlyInAnyOrderElementsOf(expected);
   }
 
   @ParameterizedTest
@@ -142,8 +145,7 @@ final class ChartTest {
   }
 
   private static boolean isAboutDeadEndpoints(JsonNode object) {
-    return Set.of("herald-dead-endpoints", "herald-mark-pods")
-        .contains(object.at("/metadata/name").asText());
+    return object.at("/metadata/name").asText().equals("herald-dead-endpoints");
   }
 
   private static String annotation(JsonNode object, String name) {
@@ -171,15 +173,6 @@ final class ChartTest {
     }
   }
 
-  /** Argo CD would keep the permission of an earlier chart if it skipped these hooks. */
-  @Test
-  void hooksThatRemoveTheEarlierPermission_alsoRunInArgoCd() {
-    assertThat(objects(""))
-        .filteredOn(object -> annotation(object, "helm.sh/hook").contains("pre-upgrade"))
-        .extracting(object -> annotation(object, "argocd.argoproj.io/hook"))
-        .containsExactly("-", "-");
-  }
-
   /** Argo CD passes the cluster's API versions, and would replace a hook at each sync. */
   @Test
   void dhcpPool_onceItsCrdExists_isAnOrdinaryObjectThatIsNeverPruned() {
@@ -196,13 +189,10 @@ final class ChartTest {
   /** A tool that prunes deletes the permission, and keeps the policy. */
   @Test
   void deadEndpoints_rendered_neverLeaveThePermissionWithoutThePolicy() {
-    var byHook =
-        objects("--kube-version 1.30.0 -n other --set speaker.serviceAccount.name=mine").stream()
+    var objects =
+        objects("-n other --set speaker.serviceAccount.name=mine").stream()
             .filter(ChartTest::isAboutDeadEndpoints)
-            .collect(
-                Collectors.partitioningBy(
-                    object -> !annotation(object, "helm.sh/hook").equals("-")));
-    var objects = byHook.get(false);
+            .toList();
     assertThat(objects)
         .extracting(
             object ->
@@ -214,7 +204,7 @@ final class ChartTest {
             "ValidatingAdmissionPolicyBinding -2",
             "ClusterRole -1",
             "ClusterRoleBinding -1");
-    assertThat(byHook.get(true)).noneMatch(hook -> hook.has("rules") || hook.has("subjects"));
+
     assertThat(find(objects, "ClusterRole").at("/metadata/annotations")).hasSize(1);
     for (var kind : List.of("ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding")) {
       assertThat(find(objects, kind).at("/metadata/annotations").toString())
@@ -224,7 +214,7 @@ final class ChartTest {
               "\"kustomize.toolkit.fluxcd.io/prune\":\"disabled\"");
     }
     assertThat(find(objects, "ValidatingAdmissionPolicy").at("/spec/matchConditions/0").toString())
-        .contains("'system:serviceaccount:other:mine'");
+        .contains("':other:mine'");
     assertThat(find(objects, "ClusterRoleBinding").at("/subjects/0").toString())
         .contains("\"mine\"", "\"other\"");
   }
@@ -244,12 +234,20 @@ final class ChartTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"--kube-version 1.29.4", "--set withdrawDeadEndpoints=false"})
-  void deadEndpoints_disabledOrUnsupported_areOmittedWithTheSetting(String options) {
-    var objects = objects(options);
-    assertThat(objects)
-        .filteredOn(object -> annotation(object, "helm.sh/hook").equals("-"))
-        .noneMatch(ChartTest::isAboutDeadEndpoints);
+  @CsvSource({
+    "--kube-version 1.29.4, requires kubeVersion",
+    "--set speaker.resources.limits.memory=100Mi --set speaker.resources.requests.memory=50Mi, no speaker can start"
+  })
+  void installationThatCannotWork_isRefused(String options, String reason) {
+    var result = template(options);
+    assertThat(result.succeeded()).isFalse();
+    assertThat(result.output()).contains(reason);
+  }
+
+  @Test
+  void deadEndpoints_disabled_areOmittedWithTheSetting() {
+    var objects = objects("--set withdrawDeadEndpoints=false");
+    assertThat(objects).noneMatch(ChartTest::isAboutDeadEndpoints);
     assertThat(find(objects, "ConfigMap").at("/data").toString())
         .isEqualTo("{\"HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS\":\"false\"}");
   }

@@ -39,11 +39,10 @@ class FluxIT {
 
   private static final String RELEASE = "clusters/production/herald.yaml";
   private static final String POOL = "herald/pools/pool.yaml";
-  private static final String BINDING = "clusterrolebinding/herald-mark-pods";
+  private static final String BINDING = "clusterrolebinding/herald-dead-endpoints";
   private static final Path LOGS = Checkout.file("rig/real-cluster/target/logs/FluxIT");
 
-  /** The last release whose chart grants the permission to mark pods with a hook. */
-  private static final String RELEASE_0_7 = "f542476f";
+  private static final String LAST_RELEASE = "d007cff0";
 
   /** The objects that "flux bootstrap" creates. The short interval stands in for a webhook. */
   private static final String BOOTSTRAP =
@@ -193,13 +192,13 @@ class FluxIT {
     // The workload brings its own pool, which must not overlap the page's.
     herald.kubectl("delete --ignore-not-found service web later");
     commit(POOL, pool().replace("192.168.1.210", "192.168.1.215"));
-    var image = UpgradeIT.earlierImage(RELEASE_0_7);
+    var image = UpgradeIT.earlierImage(LAST_RELEASE);
     terminal.succeed(
         "mkdir earlier && git -C '%s' archive %s | tar -x -C earlier"
-            .formatted(Checkout.file(".").toAbsolutePath(), RELEASE_0_7));
-    publish("0.7.0", "earlier", image);
-    var earlier = release().replace("tag: 1.2.3", "tag: 0.7.0") + "  postRenderStrategy: nohooks\n";
-    use(earlier, "0.7.0");
+            .formatted(Checkout.file(".").toAbsolutePath(), LAST_RELEASE));
+    publish("0.8.0", "earlier", image);
+    var earlier = release().replace("tag: 1.2.3", "tag: 0.8.0");
+    use(earlier, "0.8.0");
     var targets = Target.ON_LAN.stream().filter(target -> !target.spread()).toList();
     var workload = new Workload(herald.cluster(), herald.api());
     workload.create(targets);
@@ -208,7 +207,7 @@ class FluxIT {
 
     try (var connections = OpenConnections.open(herald.cluster().clientHost(), targets, 5)) {
       use(release(), "1.2.3");
-      use(earlier, "0.7.0");
+      use(earlier, "0.8.0");
 
       assertThat(connections.end()).isNotEmpty().noneMatch(OpenConnections.Outcome::broken);
     }

@@ -514,8 +514,7 @@ class InstallIT {
         """;
 
     assertThat(terminal.succeed(proxied.formatted(INSTALL_IMAGE)))
-        .contains("/k8s/clusters/a", "herald-keep-pools")
-        .doesNotContain("before Kubernetes 1.30");
+        .contains("/k8s/clusters/a", "herald-keep-pools");
   }
 
   /** Version 0.6.0 undoes an upgrade with {@code kubectl replace}. */
@@ -757,7 +756,7 @@ class InstallIT {
 
     kubectl("apply -k manifests/" + overlay);
 
-    var file = overlay.replace("base", "herald").replace("overlays/", "herald-") + ".yaml";
+    var file = "herald-" + overlay.replace("overlays/", "") + ".yaml";
     assertThat(succeed("bin/installed-overlay").strip()).isEqualTo(overlay);
     assertThat(succeed("bin/installed-overlay --file").strip()).isEqualTo(file);
   }

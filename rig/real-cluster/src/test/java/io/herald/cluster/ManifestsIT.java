@@ -67,7 +67,7 @@ class ManifestsIT {
         "get customresourcedefinition bgppeers.metallb.io -o jsonpath={.metadata.resourceVersion}";
     String before = herald.kubectl(version);
     assertThat(herald.kubectl("apply -k " + TestCluster.BASE).lines())
-        .hasSize(19)
+        .hasSize(26)
         // kubectl sends the null in the BGPPeer CRD's conversion each time, which changes nothing.
         .allMatch(line -> line.endsWith(" unchanged") || line.contains("/bgppeers.metallb.io "));
     assertThat(herald.kubectl(version)).isEqualTo(before);

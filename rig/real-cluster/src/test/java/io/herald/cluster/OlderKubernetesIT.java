@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @NeedsRoot
 class OlderKubernetesIT {
-  static final String LEAST = "1.29.4";
+  static final String LEAST = "1.30.3";
   private static final String LEFT = "rig/lab/src/test/resources/metallb/";
   private static final String WEBHOOK =
       "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingWebhookConfiguration";
@@ -50,7 +50,7 @@ class OlderKubernetesIT {
           .orThrow("webhook");
 
       for (var command : new Manual("docs/install.md").kubectl("With kubectl")) {
-        if (!command.contains("rollout") && isKnown(command, version)) {
+        if (!command.contains("rollout")) {
           kubectl(cluster, command);
         }
       }
@@ -86,16 +86,9 @@ class OlderKubernetesIT {
           .doesNotContain("speaker", "herald");
 
       terminal.run("bin/install").orThrow("bin/install");
-      assertThat(
-              kubectl(cluster, "get clusterrolebindings -o name").contains("herald-dead-endpoints"))
-          .as("the permission, which needs an admission policy")
-          .isEqualTo(!version.startsWith("1.29."));
+      assertThat(kubectl(cluster, "get clusterrolebindings -o name"))
+          .contains("herald-dead-endpoints");
     }
-  }
-
-  /** The manual applies some of the folders only on 1.30 and later. */
-  private static boolean isKnown(String command, String version) {
-    return !version.startsWith("1.29.") || command.contains("target/manifests/");
   }
 
   private static void toHelmAndBack(
@@ -103,12 +96,7 @@ class OlderKubernetesIT {
     var folder = Checkout.file("rig/real-cluster/target").toString();
     var chart = Chart.script("chart", "--built", "--to", folder).orThrow("bin/chart").strip();
     var built = image(cluster);
-    helm(
-        helm,
-        "install herald "
-            + chart
-            + " --take-ownership --set speaker.nodeRules.enabled=true"
-            + options);
+    helm(helm, "install herald " + chart + " --take-ownership" + options);
     assertThat(image(cluster)).isEqualTo(built);
     helm(
         helm,

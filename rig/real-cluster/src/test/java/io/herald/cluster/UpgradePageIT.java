@@ -108,8 +108,7 @@ class UpgradePageIT {
         "bin/install --from ../previous --image registry.example/team/herald:0.2.0"),
     RELEASE_KUBECTL(
         "kubectl apply -f herald-bgp-spread.yaml",
-        new Manual("docs/releases.md").script("Upgrade a release with kubectl")
-            + "kubectl apply -f keep-pools.yaml -f withdraw-dead-endpoints.yaml",
+        new Manual("docs/releases.md").script("Upgrade a release with kubectl"),
         "kubectl apply -f ../previous/$(sh installed-overlay --file) -f ../previous/keep-pools.yaml -f ../previous/withdraw-dead-endpoints.yaml"),
     RELEASE_HELM(
         HELM_INSTALL + "herald-0.2.0.tgz",

@@ -238,7 +238,7 @@ public final class Catalogue {
   public static final Metric MARKING_PERMISSION_MISSING =
       API.gauge(
           "herald_marking_permission_missing",
-          "1 while the speakers may not mark pods on dead nodes, on Kubernetes 1.30 or later; checked once a minute, and absent if unknown or marking is off");
+          "1 while the speakers may not mark pods on dead nodes; checked once a minute, and absent if unknown or marking is off");
   public static final Metric STATUS_WRITES =
       API.counter(
           "herald_api_status_writes_total",

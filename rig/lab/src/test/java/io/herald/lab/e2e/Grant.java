@@ -31,7 +31,7 @@ record Grant(String namespace, String group, String resource, String verb, Strin
         Stream.of(
                 "base/rbac/role.yaml",
                 "base/rbac/cluster-role.yaml",
-                "dead-endpoints/right/cluster-role.yaml")
+                "base/dead-endpoints/right/cluster-role.yaml")
             .map(file -> Json.read(Cluster.read(Checkout.file("manifests").resolve(file)))));
   }
 

@@ -136,9 +136,8 @@ final class ManifestsTest {
   }
 
   @Test
-  void uninstall_listsEverythingExceptDefinitionsNamespaceAndPolicies() {
+  void uninstall_listsEverythingExceptWhatThePoolsNeed() {
     assertThat(identities(List.of("uninstall/objects.yaml")))
-        .filteredOn(identity -> !identity.endsWith("/herald-mark-pods"))
         .containsExactlyInAnyOrderElementsOf(
             identities(
                 ManifestFiles.ofObjects().stream()
@@ -147,7 +146,7 @@ final class ManifestsTest {
                         file ->
                             file.startsWith("base/rbac")
                                 || file.matches("base/[^/]*")
-                                || file.startsWith("dead-endpoints/right/")
+                                || file.startsWith("base/dead-endpoints/")
                                 || file.startsWith("openshift/")
                                 || file.startsWith("components/bgp/role"))
                     .filter(file -> !file.equals("base/namespace.yaml"))
@@ -298,6 +297,8 @@ final class ManifestsTest {
             "ClusterRoleBinding",
             "Role",
             "RoleBinding",
+            "ValidatingAdmissionPolicy",
+            "ValidatingAdmissionPolicyBinding",
             "Service",
             "DaemonSet");
   }

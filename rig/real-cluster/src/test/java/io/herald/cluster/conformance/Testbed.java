@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -66,9 +65,7 @@ final class Testbed {
       routes.openAll();
     }
     herald.applyManifests(installation.manifests());
-    for (var part : List.of("keep-pools", "dead-endpoints/policy", "dead-endpoints/right")) {
-      herald.kubectl("apply -k manifests/" + part);
-    }
+
     cluster.load(program.image());
     herald.awaitSpeakers();
     herald.pool(ClientRoutes.POOL);

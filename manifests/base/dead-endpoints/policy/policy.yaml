@@ -14,17 +14,21 @@ metadata:
   labels:
     app.kubernetes.io/name: herald
 spec:
+  # The defaults of this field are spelled out, or "kubectl apply" would report a change each time.
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
         operations: [UPDATE]
+        scope: "*"
         resources: [pods/status]
   matchConditions:
+    # The condition matches in any namespace, because a kustomization can move the permission but not this expression.
     - name: a-speaker
-      expression: >-
-        request.userInfo.username in
-        ['system:serviceaccount:herald-system:speaker', 'system:serviceaccount:metallb-system:speaker']
+      expression: "request.userInfo.username.endsWith(':speaker')"
   variables:
     - name: own
       expression: >-

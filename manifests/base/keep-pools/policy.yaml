@@ -11,11 +11,16 @@ spec:
     kind: IPAddressPool
   # The policy fails if the IPAddressPool CRD is missing. That is ignored, because there are then no pools to protect.
   failurePolicy: Ignore
+  # The defaults of this field are spelled out, or "kubectl apply" would report a change each time.
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - apiGroups: [apiextensions.k8s.io]
         apiVersions: [v1]
         operations: [DELETE]
+        scope: "*"
         resources: [customresourcedefinitions]
         resourceNames:
           - ipaddresspools.metallb.io
@@ -27,6 +32,7 @@ spec:
       - apiGroups: [""]
         apiVersions: [v1]
         operations: [DELETE]
+        scope: "*"
         resources: [namespaces]
         resourceNames: [herald-system, metallb-system]
   validations:
@@ -34,7 +40,8 @@ spec:
         request.resource.resource == 'namespaces' && request.name != params.metadata.namespace
       messageExpression: >-
         'the pool ' + params.metadata.name + ' and all other configuration would go with it; to remove Herald alone, ' +
-        'kubectl delete -k manifests/uninstall; to delete it all, first delete the pools'
+        'kubectl delete -k manifests/uninstall; to delete it all, first delete the pools. Deleting the manifests ' +
+        'also deletes this policy, so a second attempt would succeed'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
