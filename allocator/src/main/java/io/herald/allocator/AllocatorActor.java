@@ -1,5 +1,4 @@
 package io.herald.allocator;
-import io.herald.placement.owners.MetalLbElection;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -46,6 +45,7 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.placement.history.LocalTraffic;
+import io.herald.placement.owners.MetalLbElection;
 import io.herald.placement.plan.PlacementStart;
 import io.herald.placement.plan.Planner;
 import io.herald.placement.routes.RoutingResult;
@@ -598,13 +598,14 @@ final class AllocatorActor {
   }
 
   /**
-   * Returns whether MetalLB has served this cluster until now, and the speaker of a working node has
-   * yet to report.
+   * Returns whether MetalLB has served this cluster until now, and the speaker of a working node
+   * has yet to report.
    */
   private boolean isMigrating(ClusterSnapshot snapshot) {
     return planner.orElseThrow().hasNoPlanYet()
         && snapshot.services().values().stream()
-            .anyMatch(service -> settings.manages(service) && MetalLbElection.appliesTo(service))
+            .filter(service -> settings.manages(service) && service.conditions().isEmpty())
+            .anyMatch(MetalLbElection::appliesTo)
         && ports.expectedSpeakers().get().stream()
             .filter(node -> !inputs.speakers().containsKey(node))
             .map(snapshot.nodes()::get)
