@@ -17,6 +17,7 @@ import org.junit.platform.suite.api.Suite;
   ManualYamlIT.class,
   WalkThroughsIT.class,
   FluxIT.class,
+  MetalLbChartIT.class,
   CiliumIT.class
 })
 class ApiServerSuite {}
