@@ -266,7 +266,8 @@ class NodeChecksTest {
       delimiter = '|',
       textBlock =
           """
-          true  | TCP | true  | may probe its pods .* set the annotation herald.io/probe: "false"
+          true  | TCP | true  | may probe its pods .* at any time, because it has the annotation
+          maybe | TCP | true  | only while its clients get no answer .* set the annotation herald.io/probe: "false"
           false | TCP | false | does not probe its pods, because it has the annotation
           true  | UDP | false | does not probe its pods, because it has no TCP port
           never | TCP | true  | default/web: the annotation herald.io/probe has no effect.*\\s+Fix: write "true" or "false"

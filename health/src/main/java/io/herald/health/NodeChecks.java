@@ -93,6 +93,7 @@ public final class NodeChecks {
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Supplier<CompletionStage<Answers>> kubeProxyHealth;
+  private final Supplier<List<ProbeTarget>> failingPorts;
   private final NodeEvidence.Receiver health;
   private final Listener listener;
   private final ForwardingCheck check;
@@ -115,9 +116,11 @@ public final class NodeChecks {
       ProbeWire wire,
       Supplier<CompletionStage<Answers>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
+      Supplier<List<ProbeTarget>> failingPorts,
       Duration proofTime,
       NodeEvidence.Receiver health,
       Listener listener) {
+    this.failingPorts = failingPorts;
     this.context = context;
     this.timers = timers;
     this.kubeProxyHealth = kubeProxyHealth;
@@ -147,6 +150,7 @@ public final class NodeChecks {
    *     blocking
    * @param clientAnswers supplies the handshakes that clients have recently completed through this
    *     node
+   * @param failingPorts supplies the ports at which clients get no answer through this node
    * @param proofTime how long a failure must last before a move may cut connections
    * @param health receives the results for the probed nodes whose speakers are down
    */
@@ -155,6 +159,7 @@ public final class NodeChecks {
       ProbeWire wire,
       Supplier<CompletionStage<Answers>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
+      Supplier<List<ProbeTarget>> failingPorts,
       Duration proofTime,
       NodeEvidence.Receiver health,
       Listener listener) {
@@ -169,6 +174,7 @@ public final class NodeChecks {
                             wire,
                             kubeProxyHealth,
                             clientAnswers,
+                            failingPorts,
                             proofTime,
                             health,
                             listener)
@@ -227,6 +233,7 @@ public final class NodeChecks {
     for (ProbeWire.Reply reply = replies.poll(); reply != null; reply = replies.poll()) {
       check.replied(reply);
     }
+    check.clientsSampled(failingPorts.get());
     tickEvery(check.tick(now));
     listener.podsProbed(check.podProbes());
     listener.problemsFound(check.problems(now));
@@ -270,6 +277,7 @@ public final class NodeChecks {
           .addKeyValue("servedElsewhere", next.report().servedElsewhere())
           .addKeyValue("silentPaths", next.report().silentPaths())
           .addKeyValue("unanswered", next.report().unanswered())
+          .addKeyValue("failingPorts", next.report().failingPorts())
           .log("forwarding check changed");
       listener.outcomeChanged(next);
     }

@@ -244,6 +244,11 @@ public final class SpeakerGuardian {
                 ::check,
             () ->
                 components.nodeRules().map(rules -> rules.silentPods().answers()).orElse(List.of()),
+            () ->
+                components
+                    .nodeRules()
+                    .map(rules -> rules.silentPods().failingPorts())
+                    .orElse(List.of()),
             settings.liveness().takeover().proof(),
             evidence,
             results),

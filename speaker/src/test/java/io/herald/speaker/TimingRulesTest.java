@@ -133,6 +133,10 @@ class TimingRulesTest {
             constant("datapath.pods.script.SampleRules.LIFETIME"),
             "An idle speaker reads a sampled SYN before the kernel forgets it."),
         before(
+            constant("datapath.pods.ArrivalReader.INTERVAL"),
+            constant("datapath.pods.SilentPodDetector.IDLE_INTERVAL"),
+            "An idle speaker reads the arriving SYNs in every round."),
+        before(
             constant("datapath.pods.SilentPodDetector.IDLE_INTERVAL"),
             constant("datapath.pods.SilentPodDetector.LEASE"),
             "An idle speaker renews the sampling rules before they expire."),
@@ -163,9 +167,7 @@ class TimingRulesTest {
     Term serviceSilence = constant("health.forwarding.Findings.SERVICE_SILENCE");
     Term report =
         interval.plus(nodeSilence).plus(constant("health.forwarding.ForwardingProber.TIMEOUT"));
-    int services =
-        (int) field("placement.plan.ProbeTargets.CLUSTER_PER_FAMILY", null)
-            + (int) field("placement.plan.ProbeTargets.LOCAL_PER_NODE", null);
+    int services = (int) field("placement.plan.ProbeTargets.EXAMINED_PER_FAMILY", null);
     return check(
         before(
             constant("health.forwarding.OwnVerdict.CLIENT_MARGIN"),
@@ -190,7 +192,11 @@ class TimingRulesTest {
         before(
             serviceSilence.plus(interval).times(services - 1),
             constant("health.forwarding.OwnVerdict.FILTER_DELAY"),
-            "Behind a firewall, all probed Services are reported before the first one moves."));
+            "Behind a firewall, all probed Services are reported before the first one moves."),
+        before(
+            serviceSilence.plus(interval).times(services),
+            constant("datapath.pods.silence.FailingPorts.LIFETIME"),
+            "The probes of a port whose clients have given up last until they have a result."));
   }
 
   @TestFactory

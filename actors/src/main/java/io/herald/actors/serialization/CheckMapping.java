@@ -6,6 +6,7 @@ import io.herald.actors.serialization.proto.ServedElsewhere;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.plan.ProbeTarget.Role;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
@@ -65,15 +66,17 @@ final class CheckMapping {
         .setPort(target.port())
         .addAllNodes(target.nodes())
         .setApiServer(target.apiServer())
+        .setWitness(target.role() == Role.WITNESS)
         .build();
   }
 
   static ProbeTarget fromProto(io.herald.actors.serialization.proto.ProbeTarget target) {
+    Role otherwise = target.getWitness() ? Role.WITNESS : Role.EXAMINED;
     return new ProbeTarget(
         ProtoMapping.fromProto(target.getAddress()),
         target.getPort(),
         Set.copyOf(target.getNodesList()),
-        target.getApiServer());
+        target.getApiServer() ? Role.API_SERVER : otherwise);
   }
 
   static io.herald.actors.serialization.proto.NodeFailure toProto(NodeFailure failure) {
@@ -105,6 +108,7 @@ final class CheckMapping {
             .setCiliumAgentValue(CILIUM_AGENTS.indexOf(report.cilium().agent()))
             .addAllFilteredLinks(report.filteredLinks())
             .addAllRefused(report.refused().stream().map(CheckMapping::toProto).toList())
+            .addAllFailingPorts(report.failingPorts().stream().map(CheckMapping::toProto).toList())
             .addAllUnanswered(report.unanswered().stream().map(CheckMapping::toProto).toList())
             .addAllSilentPaths(report.silentPaths().stream().map(CheckMapping::toProto).toList());
     new TreeMap<>(report.servedElsewhere())
@@ -133,7 +137,8 @@ final class CheckMapping {
         report.getUnansweredList().stream().map(CheckMapping::fromProto).toList(),
         new CiliumReport(
             numbered(CILIUM_MODES, report.getCiliumModeValue(), Mode.UNKNOWN),
-            numbered(CILIUM_AGENTS, report.getCiliumAgentValue(), Agent.UNKNOWN)));
+            numbered(CILIUM_AGENTS, report.getCiliumAgentValue(), Agent.UNKNOWN)),
+        report.getFailingPortsList().stream().map(CheckMapping::fromProto).toList());
   }
 
   static <T> T numbered(List<T> values, int number, T unknown) {

@@ -50,7 +50,8 @@ final class NodeRulesAddressMapping {
           .addAllOtherReadyPods(toProto(others.ready()))
           .addAllUnreadyPods(toProto(others.unready()))
           .addAllTerminatingPods(toProto(others.terminating()))
-          .setUnprobed(!served.probed());
+          .setUnprobed(!served.probed())
+          .addAllSampledPorts(served.sampledPorts());
       builder.addEntries(entry);
     }
     return builder.addAllNodes(nodes.keySet()).build();
@@ -105,7 +106,8 @@ final class NodeRulesAddressMapping {
                     fromProto(entry.getUnreadyPodsList()),
                     fromProto(entry.getTerminatingPodsList())))
             : Optional.empty(),
-        !entry.getUnprobed());
+        !entry.getUnprobed(),
+        List.copyOf(entry.getSampledPortsList()));
   }
 
   private static Set<IpAddress> fromProto(List<ByteString> pods) {

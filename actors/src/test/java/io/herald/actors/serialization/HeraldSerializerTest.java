@@ -123,6 +123,7 @@ class HeraldSerializerTest {
             List.of(
                 ProbeTarget.ofApiServer(V4, 443),
                 new ProbeTarget(V4, 80, Set.of()),
+                new ProbeTarget(V4, 81, Set.of(), ProbeTarget.Role.WITNESS),
                 new ProbeTarget(V6, 443, Set.of("a", "b")))),
         new SpeakerReport("a", new MemberId("192.168.1.12:7946#42"), List.of(), false)
             .withChecks(
@@ -141,7 +142,8 @@ class HeraldSerializerTest {
                     List.of(
                         new UnansweredPort("b", "eth0", V6, 443, Optional.of("c")),
                         new UnansweredPort("c", "eth0", V4, 80, Optional.empty())),
-                    new CiliumReport(CiliumReport.Mode.DSR_WITH_MAGLEV, CiliumReport.Agent.DOWN))),
+                    new CiliumReport(CiliumReport.Mode.DSR_WITH_MAGLEV, CiliumReport.Agent.DOWN),
+                    List.of(new ProbeTarget(V4, 443, Set.of())))),
         new SpeakerReport("k8s-node", new MemberId("192.168.1.12:7946#42"), List.of(), false, -5),
         new Claims(List.of(CLAIM.markedInDoubt(true))),
         new Announced(List.of(CLAIM, new Claim(V6, "k8s-node", 2, false))),

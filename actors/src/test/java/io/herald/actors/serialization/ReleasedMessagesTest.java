@@ -245,7 +245,7 @@ class ReleasedMessagesTest {
   @Test
   void probeTargets_areThoseOfTenants() throws IOException {
     assertThat(value("91a824d9", "PlanHeadWithTargets", ReplicatedCodecs.PLAN_HEAD).probeTargets())
-        .containsExactly(new ProbeTarget(ADDRESS, 443, Set.of("n1", "n2"), false));
+        .containsExactly(new ProbeTarget(ADDRESS, 443, Set.of("n1", "n2")));
   }
 
   @Test

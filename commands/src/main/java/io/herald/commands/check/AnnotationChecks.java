@@ -34,7 +34,8 @@ final class AnnotationChecks {
       checkFlag(service, ServiceAnnotation.SPREAD.key(), "is not spread").ifPresent(problems::add);
       checkFlag(service, ServiceAnnotation.VIRTUAL_MAC.key(), "gets no virtual MAC address")
           .ifPresent(problems::add);
-      checkFlag(service, ServiceAnnotation.PROBE.key(), "is still probed").ifPresent(problems::add);
+      checkFlag(service, ServiceAnnotation.PROBE.key(), "is probed as if it had no such annotation")
+          .ifPresent(problems::add);
     }
     return problems;
   }

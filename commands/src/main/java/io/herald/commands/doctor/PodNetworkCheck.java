@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds nodes that announce addresses, but cannot reach the pods on other nodes. The speakers send
- * TCP probes to Services through each node, and this class compares which pods answer them.
+ * TCP probes to the examined Services through each node, and this class compares which pods answer
+ * them.
  */
 final class PodNetworkCheck {
 

@@ -162,7 +162,7 @@ public final class ExplainCommand extends ClusterSubcommand {
                   "takeovers",
                   takeovers,
                   "probed",
-                  served && probes == ProbeStatus.PROBED,
+                  served && probes.allowsProbes(),
                   "leftOut",
                   decision.leftOut(),
                   "notSpread",

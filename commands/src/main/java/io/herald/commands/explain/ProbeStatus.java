@@ -4,11 +4,15 @@ import io.herald.model.snapshot.Service;
 
 /**
  * Whether Herald's probes can reach the pods of a Service. Herald probes only a few Services at a
- * time, but it may choose any that has the status {@link #PROBED}.
+ * time.
  */
 enum ProbeStatus {
-  PROBED(
-      "Herald may probe its pods with TCP SYNs. To prevent that, set the annotation herald.io/probe: \"false\"."),
+  ON_SUSPICION(
+      "Herald probes its pods with TCP SYNs only while its clients get no answer or a node seems broken. To prevent that, set the annotation herald.io/probe: \"false\"."),
+  REQUESTED(
+      "Herald may probe its pods with TCP SYNs at any time, because it has the annotation herald.io/probe: \"true\"."),
+  SPREAD(
+      "Herald may probe its pods with TCP SYNs at any time, because it is spread. To prevent that, set the annotation herald.io/probe: \"false\"."),
   EXEMPT(
       "Herald does not probe its pods, because it has the annotation herald.io/probe: \"false\"."),
   NO_TCP_PORT("Herald does not probe its pods, because it has no TCP port that can be probed.");
@@ -24,11 +28,20 @@ enum ProbeStatus {
       return EXEMPT;
     }
     // The node rules probe pods directly, so they need only a TCP port, and no probe port.
-    return service.probePort() != 0
-            || service.exposure().ports().values().stream()
-                .anyMatch(port -> port.protocol().equals("TCP"))
-        ? PROBED
-        : NO_TCP_PORT;
+    if (service.probePort() == 0) {
+      return service.exposure().ports().values().stream()
+              .anyMatch(port -> port.protocol().equals("TCP"))
+          ? ON_SUSPICION
+          : NO_TCP_PORT;
+    }
+    if (service.requestsProbes()) {
+      return REQUESTED;
+    }
+    return service.isSpread() ? SPREAD : ON_SUSPICION;
+  }
+
+  boolean allowsProbes() {
+    return this != EXEMPT && this != NO_TCP_PORT;
   }
 
   String sentence() {

@@ -70,7 +70,7 @@ class LikelyMistakesTest {
           lbipam.cilium.io/ips: 10.0.0.9, metallb.io/loadBalancerIPs: 10.0.0.9 | '' | No problems found
           herald.io/spred: "true"               | '' | write herald.io/spread,
           herald.io/spread: "yes"               | '' | is "yes", so the Service is not spread
-          herald.io/probe: "no"                 | '' | web: metadata.annotations.herald.io/probe: is "no", so the Service is still probed
+          herald.io/probe: "no"                 | '' | web: metadata.annotations.herald.io/probe: is "no", so the Service is probed as if it had no such annotation
           herald.io/probe: "false"              | '' | No problems found
           herald.io/spread: "False"             | '' | No problems found
           """)

@@ -16,6 +16,7 @@ import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.SilentPod;
+import io.herald.model.plan.ProbeTarget;
 import io.herald.runtime.threads.Loop;
 import io.herald.runtime.threads.Progress;
 import java.io.IOException;
@@ -90,6 +91,7 @@ public final class SilentPodDetector implements AutoCloseable {
   private volatile Set<Destination> skipped = Set.of();
   private volatile List<SilentPod> report = List.of();
   private volatile List<ClientAnswer> answers = List.of();
+  private volatile List<ProbeTarget> failingPorts = List.of();
   private volatile String problem = "";
   private volatile boolean full;
   private volatile Runnable onChange = () -> {};
@@ -97,6 +99,7 @@ public final class SilentPodDetector implements AutoCloseable {
   // Only the thread of the loop uses the fields below, until that thread has ended.
   private final LeasedTable sampleTable;
   private final SilentPods pods;
+  private final ArrivalReader arrivals = new ArrivalReader();
   private final List<PendingSample> pendingSamples = new ArrayList<>();
   private final SynProbes<Destination> probes;
   private Inputs applied = new Inputs(List.of(), List.of(), Set.of());
@@ -109,7 +112,7 @@ public final class SilentPodDetector implements AutoCloseable {
    * Creates a detector, which does nothing until {@link #start} is called.
    *
    * @param skips whether to look for pods that do not answer. If not, the detector only records the
-   *     handshakes that clients complete ({@link #answers})
+   *     results of the clients' handshakes ({@link #answers} and {@link #failingPorts})
    * @param onReport receives the list of unresponsive pods whenever it changes, and must not block
    */
   public SilentPodDetector(
@@ -168,6 +171,11 @@ public final class SilentPodDetector implements AutoCloseable {
     return answers;
   }
 
+  /** Returns the Service ports at which external clients get no answer through this node. */
+  public List<ProbeTarget> failingPorts() {
+    return failingPorts;
+  }
+
   /**
    * Returns whether the detector has reached its limit of Service ports, and ignores further ones.
    */
@@ -187,6 +195,7 @@ public final class SilentPodDetector implements AutoCloseable {
         syncRules(inputs.get(), now);
         readSamples();
         judgeSamples();
+        failingPorts = arrivals.read(families(), System.nanoTime());
         probes.collect();
         pods.probes(System.nanoTime())
             .forEach(
@@ -202,6 +211,7 @@ public final class SilentPodDetector implements AutoCloseable {
       }
       problem = String.valueOf(e.getMessage());
       pendingSamples.clear();
+      failingPorts = List.of();
     }
     publish(System.nanoTime());
     boolean busy = problem.isEmpty() && (pods.isBusy() || now - sampledAt < IDLE_AFTER.toNanos());
@@ -212,6 +222,7 @@ public final class SilentPodDetector implements AutoCloseable {
   private void syncRules(Inputs next, long now) throws IOException, InterruptedException {
     if (!next.table().equals(applied.table()) || !next.links().equals(applied.links())) {
       pods.updateTable(skips ? next.table() : List.of());
+      arrivals.updateTable(next.table());
       script = SampleRules.script(next.table(), next.links());
     }
     applied = next;
@@ -221,9 +232,13 @@ public final class SilentPodDetector implements AutoCloseable {
     }
   }
 
+  private List<IpFamily> families() {
+    return script.isEmpty() ? List.of() : List.of(IpFamily.values());
+  }
+
   private void readSamples() throws IOException {
     Map<Sample, Duration> remaining = new HashMap<>();
-    for (IpFamily family : script.isEmpty() ? List.<IpFamily>of() : List.of(IpFamily.values())) {
+    for (IpFamily family : families()) {
       remaining.putAll(
           NfTables.expiring(
               SampleRules.TABLE, SampleRules.set(family), key -> sample(key, family)));

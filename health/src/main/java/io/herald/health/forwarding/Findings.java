@@ -26,10 +26,10 @@ import java.util.stream.Stream;
  *
  * <p>Each {@link ProbeRoute}, one Service probed through one node, has its own {@link
  * ProbeHistory}. A route is <i>silent</i> while its probes go unanswered. That is a
- * <i>regression</i> if the route has answered before. A silence of the API server's Service is not
- * a regression if the node forwards another Service of the same IP family meanwhile. A
- * <i>reference</i> is another node through which the same Service keeps answering, which shows that
- * the Service itself works.
+ * <i>regression</i> if the route has answered before, or if real clients get no answer either. A
+ * silence of the API server's Service is not a regression if the node forwards another Service of
+ * the same IP family meanwhile, which is then a <i>witness</i>. A <i>reference</i> is another node
+ * through which the same Service keeps answering, which shows that the Service itself works.
  */
 final class Findings {
 
@@ -75,6 +75,12 @@ final class Findings {
    */
   private static final Duration RECENT = Duration.ofSeconds(10);
 
+  /**
+   * The number of misses in a row from which witnesses are probed on a route that keeps losing half
+   * of its probes. Such a route counts as silent only after twice as many.
+   */
+  private static final int ERRATIC_MISSES = 6;
+
   private record NodeLink(String node, String link) {
     static NodeLink of(ProbeRoute route) {
       return new NodeLink(route.node(), route.path().link());
@@ -89,6 +95,15 @@ final class Findings {
    * firewall may be dropping them on the others. An entry remains when its node reboots.
    */
   private final Set<NodeLink> answeredLinks = new HashSet<>();
+
+  /**
+   * When each path last forwarded a Service other than the API server's. It outlives the routes, so
+   * that a user cannot withdraw a witness's answer by changing the Service.
+   */
+  private final Map<ProbePath, Long> forwardedAt = new HashMap<>();
+
+  /** The routes that were needed as witnesses at the latest call of {@link #nextWitnesses}. */
+  private Set<ProbeRoute> witnesses = Set.of();
 
   private Topology topology;
 
@@ -111,6 +126,7 @@ final class Findings {
       }
     }
     topology = next;
+    forwardedAt.keySet().removeIf(path -> !next.reports().containsKey(path.node()));
     answeredLinks.removeIf(link -> !next.reports().containsKey(link.node()));
     // Copy from the speakers' reports through which interfaces the API server's Service has
     // answered before. A speaker that has just begun to probe a node has no such history of its
@@ -151,8 +167,14 @@ final class Findings {
       histories.get(route).recordAcceptance(sentAt, accepted);
       if (route.apiServer()) {
         answeredLinks.add(NodeLink.of(route));
+      } else if (forwarded) {
+        forwardedAt.merge(route.path(), sentAt, Findings::later);
       }
     }
+  }
+
+  private static long later(long one, long other) {
+    return one - other > 0 ? one : other;
   }
 
   void missed(ProbeRoute route, long sentAt) {
@@ -181,6 +203,57 @@ final class Findings {
         && isInDoubt(route)
         && (!histories.get(route).isErratic()
             || apiServerHistories().anyMatch(ProbeHistory::isSteady));
+  }
+
+  /**
+   * Returns the routes whose answers could clear a node that seems to have failed, which is usually
+   * none. Call this method at each tick. A route is returned only if it was needed at the last call
+   * too, so that a single lost probe sends nothing to a tenant's pod.
+   */
+  List<ProbeRoute> nextWitnesses() {
+    List<ProbeRoute> missing =
+        routes()
+            .filter(route -> route.apiServer() && histories.get(route).recentMisses() > 0)
+            .filter(this::shouldAnswer)
+            .toList();
+    List<ProbeRoute> needed =
+        routes().filter(route -> !route.apiServer() && isNeededAsWitness(route, missing)).toList();
+    Set<ProbeRoute> before = witnesses;
+    witnesses = Set.copyOf(needed);
+    // Forget the results of an earlier suspicion, which say nothing about this one.
+    needed.stream()
+        .filter(route -> !route.isExamined() && !before.contains(route))
+        .forEach(route -> histories.put(route, new ProbeHistory()));
+    return needed.stream().filter(before::contains).toList();
+  }
+
+  /**
+   * Returns whether an answer on this route could keep its node from failing a check.
+   *
+   * @param missing the routes of the API server's Service that have recently missed a probe
+   */
+  private boolean isNeededAsWitness(ProbeRoute route, List<ProbeRoute> missing) {
+    // While a node's speaker is down, the loss of probes also decides how soon its kubelet fails.
+    return topology.nodes().entry(route.node()).kubeletMissed()
+        || missing.stream()
+            .filter(route::hasSameLink)
+            .anyMatch(
+                apiServer ->
+                    topology.hasLostSpeaker(route.node())
+                        || lacksWitness(apiServer, route.path().family()));
+  }
+
+  /**
+   * Returns whether the API server's Service is falling silent on a route, and no witness has
+   * cleared the node for this IP family yet.
+   */
+  private boolean lacksWitness(ProbeRoute apiServer, IpFamily family) {
+    ProbeHistory history = histories.get(apiServer);
+    if (!history.isSilentFor(Duration.ZERO, history.isErratic() ? ERRATIC_MISSES : 1)) {
+      return false;
+    }
+    Set<IpFamily> served = servedFamilies(apiServer);
+    return !served.contains(family) && !served.contains(apiServer.address().family());
   }
 
   /**
@@ -223,14 +296,17 @@ final class Findings {
   /**
    * Returns whether unanswered probes on this route would count as a failure of the probed node.
    * The route must have answered before, because a firewall may otherwise be dropping the probes.
-   * For any Service but the API server's, the node must also be the one that announces the
-   * Service's address.
+   * An examined Service has often not been probed before, so it is enough that its real clients get
+   * no answer either. The node must be the one that announces that Service's address.
    */
   private boolean shouldAnswer(ProbeRoute route) {
-    return route.apiServer()
-        ? answeredLinks.contains(NodeLink.of(route))
-        : histories.get(route).wasEverAnswered()
-            && topology.announces(route.node(), route.address());
+    return switch (route.role()) {
+      case API_SERVER -> answeredLinks.contains(NodeLink.of(route));
+      case EXAMINED ->
+          topology.announces(route.node(), route.address())
+              && (histories.get(route).wasEverAnswered() || topology.failsClients(route));
+      case WITNESS -> false;
+    };
   }
 
   private boolean isSilent(ProbeRoute route) {
@@ -257,7 +333,7 @@ final class Findings {
    */
   List<ProbeTarget> refused() {
     return routes()
-        .filter(route -> !route.apiServer() && histories.get(route).isRefusedFor(SERVICE_SILENCE))
+        .filter(route -> route.isExamined() && histories.get(route).isRefusedFor(SERVICE_SILENCE))
         .filter(
             route ->
                 topology.announces(route.node(), route.address())
@@ -279,7 +355,7 @@ final class Findings {
    */
   List<UnansweredPort> unanswered(long now) {
     return routes()
-        .filter(route -> !route.apiServer() && topology.announces(route.node(), route.address()))
+        .filter(route -> route.isExamined() && topology.announces(route.node(), route.address()))
         .filter(route -> !histories.get(route).wasEverAnswered())
         .filter(route -> histories.get(route).isSilentFor(FIRST_ANSWER) && forwardsOthers(route))
         .map(
@@ -350,11 +426,12 @@ final class Findings {
     long since =
         sameTarget(silent.path().ownLink(), silent.address())
             .flatMap(other -> histories.get(other).recoveryAfter(begun).stream())
-            .reduce(begun, (one, other) -> one - other > 0 ? one : other);
-    return routes()
-        .filter(route -> !route.apiServer() && route.hasSameLink(silent))
-        .filter(route -> histories.get(route).wasForwardedAfter(since))
-        .map(route -> route.address().family())
+            .reduce(begun, Findings::later);
+    return forwardedAt.keySet().stream()
+        .filter(path -> path.node().equals(silent.node()))
+        .filter(path -> path.link().equals(silent.path().link()))
+        .filter(path -> forwardedAt.get(path) - since > 0)
+        .map(ProbePath::family)
         .collect(Collectors.toSet());
   }
 
@@ -410,12 +487,12 @@ final class Findings {
 
   /**
    * Returns which of a Service's pods answer through each probed node, such as only the node's
-   * local ones. It covers the Services with {@code externalTrafficPolicy: Cluster}, and lets the
-   * {@code doctor} command detect a broken pod network.
+   * local ones. It covers the examined Services with {@code externalTrafficPolicy: Cluster}, and
+   * lets the {@code doctor} command detect a broken pod network.
    */
   List<PodProbe> podProbes() {
     return routes()
-        .filter(route -> !route.apiServer() && topology.isForwardedByAll(route.address()))
+        .filter(route -> route.isExamined() && topology.isForwardedByAll(route.address()))
         .flatMap(
             route ->
                 histories.get(route).reach().stream()
@@ -448,6 +525,7 @@ final class Findings {
       return ForwardingResult.FAILING;
     }
     if (decisive.stream().anyMatch(route -> histories.get(route).isLossy())
+        && !awaitsWitnesses(routes)
         && !servesWithoutLoss(routes)) {
       return ForwardingResult.DEGRADED;
     }
@@ -461,6 +539,13 @@ final class Findings {
     return finding(route, now)
         .filter(path -> path.reference().isPresent() && path.servedFamilies().isEmpty())
         .isPresent();
+  }
+
+  /** Returns whether the node has witnesses, and none of their probes has a result yet. */
+  private boolean awaitsWitnesses(List<ProbeRoute> routes) {
+    List<ProbeRoute> services = routes.stream().filter(route -> !route.apiServer()).toList();
+    return !services.isEmpty()
+        && services.stream().map(histories::get).noneMatch(ProbeHistory::hasResult);
   }
 
   /**

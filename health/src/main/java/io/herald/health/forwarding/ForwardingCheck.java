@@ -63,6 +63,7 @@ public final class ForwardingCheck {
    */
   private Topology probed;
 
+  private List<ProbeTarget> failingPorts = List.of();
   private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
   private boolean kubeProxyMissed;
   private boolean kubeProxyWasHealthy;
@@ -131,6 +132,18 @@ public final class ForwardingCheck {
   public void connected(boolean accepted, long now) {
     proof.recordConnection(accepted);
     conclude(now);
+  }
+
+  /**
+   * Records the Service ports at which real clients get no answer through this node. Addresses that
+   * another node announces are left out, so that the probes of an address end when it has moved.
+   */
+  public void clientsSampled(List<ProbeTarget> failing) {
+    failingPorts =
+        failing.stream()
+            .filter(port -> !topology.isAnnouncedElsewhere(port.address()))
+            .limit(CheckReport.MAX_FAILING_PORTS)
+            .toList();
   }
 
   public void replied(Reply reply) {
@@ -214,7 +227,8 @@ public final class ForwardingCheck {
         dataPlane,
         verdict.filteredLinks(),
         findings.unanswered(now),
-        cilium);
+        cilium,
+        failingPorts);
   }
 
   /**
@@ -238,7 +252,8 @@ public final class ForwardingCheck {
    * to help.
    */
   public List<Problem> problems(long now) {
-    List<Problem> problems = new ArrayList<>(unanswered.problems());
+    List<Problem> problems =
+        new ArrayList<>(unanswered.problems(verdict.servedElsewhere().keySet()));
     if (verdict.isUndecided(now)) {
       problems.add(
           Problem.warning(

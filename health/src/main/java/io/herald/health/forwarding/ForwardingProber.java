@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -18,10 +17,11 @@ import java.util.stream.Collectors;
  * Sends the TCP SYNs of the forwarding check through other nodes, and records in {@link Findings}
  * which are answered. Not thread-safe.
  *
- * <p>Each second, every probed node gets one probe of the API server's Service, and one probe of
- * another Service for each IP family. The interval drops to {@link #FAST_INTERVAL} when the API
- * server's Service misses a probe, or when a node's speaker has just gone down. Misses of other
- * Services never shorten it, so that no user of the cluster can increase the probe traffic.
+ * <p>Each second, every probed node gets one probe of the API server's Service, and one probe of an
+ * examined Service for each IP family, if there is any. Witnesses are probed only through a node
+ * that seems to have failed. The interval drops to {@link #FAST_INTERVAL} when the API server's
+ * Service misses a probe, or when a node's speaker has just gone down. Misses of other Services
+ * never shorten it, so that no user of the cluster can increase the probe traffic.
  */
 final class ForwardingProber {
 
@@ -60,7 +60,7 @@ final class ForwardingProber {
   private final Map<IpFamily, IpAddress> lastProbed = new EnumMap<>(IpFamily.class);
 
   private int nextId;
-  private int fastTicks;
+  private int witnessTurn;
   private long nextRound;
 
   ForwardingProber(
@@ -109,15 +109,14 @@ final class ForwardingProber {
    */
   boolean tick(Topology topology, long now) {
     expire(now);
-    Set<String> inDoubt =
+    boolean fast =
         findings
             .routes()
-            .filter(
+            .anyMatch(
                 route ->
                     findings.deservesFastProbes(route)
-                        || hasJustLostSpeaker(topology, route.node(), now))
-            .map(ProbeRoute::node)
-            .collect(Collectors.toSet());
+                        || hasJustLostSpeaker(topology, route.node(), now));
+    List<ProbeRoute> witnesses = findings.nextWitnesses();
     // Send the regular probes once per INTERVAL. They may be early by most of a FAST_INTERVAL,
     // because the timer may fire slightly early.
     boolean round = now - nextRound > -FAST_INTERVAL.toNanos() * 9 / 10;
@@ -125,15 +124,13 @@ final class ForwardingProber {
       nextRound = now + INTERVAL.toNanos();
       List.of(IpFamily.values()).forEach(family -> probeNextService(family, now));
     }
-    if (round || !inDoubt.isEmpty()) {
+    if (round || fast) {
       // Probe the API server's Service through all probed nodes, even if only one has missed
       // probes. That node can fail only in comparison with nodes that answer at the same time.
       findings.routes().filter(ProbeRoute::apiServer).forEach(route -> probe(route, now));
+      probeNextWitness(witnesses, now);
     }
-    if (!inDoubt.isEmpty()) {
-      probeServicesThrough(inDoubt, now);
-    }
-    return !inDoubt.isEmpty();
+    return fast;
   }
 
   private static boolean hasJustLostSpeaker(Topology topology, String node, long now) {
@@ -154,15 +151,15 @@ final class ForwardingProber {
   }
 
   /**
-   * Probes the next Service of this IP family, other than the API server's, through all probed
-   * nodes. The Services take turns, but one that has just missed a probe is probed again until it
-   * answers or counts as silent.
+   * Probes the next examined Service of this IP family through all probed nodes. The Services take
+   * turns, but one that has just missed a probe is probed again until it answers or counts as
+   * silent.
    */
   private void probeNextService(IpFamily family, long now) {
     List<ProbeRoute> routes =
         findings
             .routes()
-            .filter(route -> !route.apiServer() && route.path().family() == family)
+            .filter(route -> route.isExamined() && route.path().family() == family)
             .toList();
     if (routes.isEmpty()) {
       return;
@@ -180,18 +177,16 @@ final class ForwardingProber {
   }
 
   /**
-   * Probes one Service other than the API server's through each of these nodes, a different one at
-   * each call. A single forwarded answer keeps a node from failing the check, so every Service
-   * should be tried before the node is reported as failing.
+   * Probes one of the witnesses on each path, a different one at each call. A single forwarded
+   * answer keeps a node from failing the check, so every witness should be tried before the node is
+   * reported as failing.
    */
-  private void probeServicesThrough(Set<String> nodes, long now) {
-    fastTicks++;
-    findings
-        .routes()
-        .filter(route -> !route.apiServer() && nodes.contains(route.node()))
+  private void probeNextWitness(List<ProbeRoute> witnesses, long now) {
+    witnessTurn++;
+    witnesses.stream()
         .collect(Collectors.groupingBy(ProbeRoute::path))
         .values()
-        .forEach(routes -> probe(routes.get(Math.floorMod(fastTicks, routes.size())), now));
+        .forEach(routes -> probe(routes.get(Math.floorMod(witnessTurn, routes.size())), now));
   }
 
   private void probe(ProbeRoute route, long now) {

@@ -216,6 +216,10 @@ final class ProbeHistory {
     return pods.reach();
   }
 
+  boolean hasResult() {
+    return count > 0;
+  }
+
   boolean wasEverAnswered() {
     return answeredAt.isPresent();
   }

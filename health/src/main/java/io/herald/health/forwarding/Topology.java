@@ -67,6 +67,12 @@ public record Topology(
     return plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent();
   }
 
+  boolean isAnnouncedElsewhere(IpAddress address) {
+    return plan.assignment(address)
+        .filter(planned -> planned.owner().isPresent() && !planned.isOwnedBy(self))
+        .isPresent();
+  }
+
   /**
    * Returns the Services to probe. With an eBPF data plane, the API server's Service is left out,
    * because such a data plane does not forward packets from other hosts to a cluster IP. Cilium
@@ -103,6 +109,13 @@ public record Topology(
   boolean filtersProbes(String node, String link) {
     SpeakerReport report = reports.get(node);
     return report != null && report.checks().filteredLinks().contains(link);
+  }
+
+  /** Returns whether the probed node reports that its clients get no answer at a route's port. */
+  boolean failsClients(ProbeRoute route) {
+    return currentChecks(route.node())
+        .flatMap(checks -> checks.failingPorts().stream())
+        .anyMatch(port -> port.address().equals(route.address()) && port.port() == route.port());
   }
 
   /**

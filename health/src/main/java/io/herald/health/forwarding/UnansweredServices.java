@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
  * Reports the Services that this node announces, and that have never answered the other speakers'
  * probes through it although they answer through another node. Not thread-safe.
  *
- * <p>Herald does not move an address because of this report. If the probes have never been
- * answered, a broken node cannot be distinguished from a filter that drops only the probes. In the
- * second case, a move would cut working connections.
+ * <p>Herald does not move an address because of this report. If the probes have never been answered
+ * and no client has failed, a broken node cannot be distinguished from a filter that drops only the
+ * probes.
  */
 final class UnansweredServices {
 
@@ -67,9 +67,11 @@ final class UnansweredServices {
   /**
    * Returns a problem for each address that answers none of the speakers that probe this node, and
    * no client, while one of those speakers gets answers through another node.
+   *
+   * @param known the addresses that the allocator reports, which are left out
    */
-  List<Problem> problems() {
-    Set<IpAddress> listed = new HashSet<>();
+  List<Problem> problems(Set<IpAddress> known) {
+    Set<IpAddress> listed = new HashSet<>(known);
     return reported.stream()
         .filter(port -> port.reference().isPresent() && !reachedByClients.contains(port.address()))
         .filter(port -> allProbersAgree(port) && listed.add(port.address()))

@@ -457,7 +457,8 @@ public final class NodeStates {
         node.heartbeat,
         canStandIn && node.state.isSpeakerDown() && node.state.standsIn(now),
         isChecked(node),
-        report == null ? "" : report.memberId().host());
+        report == null ? "" : report.memberId().host(),
+        isChecked(node) && node.checks.kubelet() != KubeletResult.ANSWERS);
   }
 
   /**

@@ -61,7 +61,7 @@ class ForwardingCheckTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void lastingResets_areReported_untilAPodAccepts_andMoveNothing(int nodes) {
-      SimulatedLan lan = SimulatedLan.settled(nodes);
+      SimulatedLan lan = SimulatedLan.examining(nodes);
       lan.refusedWithReset.add(IPV4);
       assertThat(refused(lan.run(12))).as("a pod may still be starting").isEmpty();
       assertThat(refused(lan.run(8))).containsExactly(new ProbeTarget(IPV4, 80, Set.of()));
@@ -74,7 +74,7 @@ class ForwardingCheckTest {
 
     @Test
     void resetsOfANodesOwnKernel_orOfAServiceThatHasFallenSilent_areNotReported() {
-      SimulatedLan lan = SimulatedLan.settled(3);
+      SimulatedLan lan = SimulatedLan.examining(3);
       lan.refusedWithReset.addAll(Set.of(IPV4, IPV6));
       lan.answeredByKernel.add(IPV6);
       assertThat(refused(lan.run(30))).map(ProbeTarget::address).containsExactly(IPV4);
@@ -229,7 +229,7 @@ class ForwardingCheckTest {
 
     @Test
     void nodeBreaksDuringAnApiServerOutage_failsWhenTheOthersHaveRecovered() {
-      SimulatedLan lan = SimulatedLan.settled(3);
+      SimulatedLan lan = SimulatedLan.examining(3);
       lan.network = drops((via, address) -> address.equals(API));
       lan.run(20).network = drops((via, address) -> address.equals(API) || via.equals("n1"));
       assertThat(lan.run(60).servedElsewhere()).containsOnlyKeys(IPV4, IPV6);
@@ -247,7 +247,7 @@ class ForwardingCheckTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void serviceAnswersOnlyThroughItsPodsNode_onlyItsAddressMovesToThatNode(int nodes) {
-      SimulatedLan lan = SimulatedLan.settled(nodes);
+      SimulatedLan lan = SimulatedLan.examining(nodes);
       lan.network = drops((via, address) -> address.equals(IPV4) && !via.equals("n2"));
 
       assertThat(lan.run(22).servedElsewhere()).isEqualTo(Map.of(IPV4, "n2"));
@@ -311,7 +311,7 @@ class ForwardingCheckTest {
 
     @Test
     void neverAnsweredThroughItsOwner_nothingMoves() {
-      SimulatedLan lan = new SimulatedLan(3, 1);
+      SimulatedLan lan = new SimulatedLan(3, 1).services(new ProbeTarget(IPV4, 80, Set.of()));
       lan.network = drops((via, address) -> via.equals("n1") && address.equals(IPV4));
 
       assertThat(lan.run(60).servedElsewhere()).isEmpty();
@@ -320,7 +320,7 @@ class ForwardingCheckTest {
     @ParameterizedTest
     @ValueSource(ints = {33, 50, 67, 90, 100})
     void somePodsAreBroken_nothingMoves_andTheRateStays(int percent) {
-      SimulatedLan lan = SimulatedLan.settled(3);
+      SimulatedLan lan = SimulatedLan.examining(3);
       double resting = lan.rate(10);
       lan.network =
           drops((via, address) -> !address.equals(API) && lan.random.nextInt(100) < percent);
@@ -334,7 +334,7 @@ class ForwardingCheckTest {
 
     @Test
     void directServerReturn_nothingMoves() {
-      SimulatedLan lan = SimulatedLan.settled(3);
+      SimulatedLan lan = SimulatedLan.examining(3);
       lan.network = (from, via, address) -> Optional.of(address.equals(API) ? via : "n3");
 
       assertThat(lan.run(60).servedElsewhere()).isEmpty();
@@ -473,7 +473,7 @@ class ForwardingCheckTest {
 
     @Test
     void everyWatcherJudgesTheNodeItself() {
-      SimulatedLan lan = SimulatedLan.settled(5);
+      SimulatedLan lan = SimulatedLan.examining(5);
       lan.stopSpeaker("n1");
       assertThat(lan.run(5).results("n5")).isEqualTo(Map.of("n1", ForwardingResult.PASSING));
 
@@ -507,8 +507,9 @@ class ForwardingCheckTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 12})
-  void idle_eachNodeGetsOneProbeASecondFromTwoSpeakers_andOneForEachFamily(int nodes) {
-    assertThat(SimulatedLan.settled(nodes).rate(10)).isEqualTo(nodes * 2 * 3);
+  void idle_eachNodeGetsOneProbeASecondFromTwoSpeakers_andOneMoreForEachExaminedFamily(int nodes) {
+    assertThat(SimulatedLan.settled(nodes).rate(10)).isEqualTo(nodes * 2);
+    assertThat(SimulatedLan.examining(nodes).rate(10)).isEqualTo(nodes * 2 * 3);
   }
 
   @Test
@@ -669,7 +670,7 @@ class ForwardingCheckTest {
 
     @Test
     void firewallBeginsToDropTheProbes_anAddressWithoutClientsStaysToo() {
-      SimulatedLan lan = SimulatedLan.settled(3);
+      SimulatedLan lan = SimulatedLan.examining(3);
       lan.startClients(IPV4);
       lan.network = dropsThrough("n1");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.plan.ProbeTarget.Role;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -108,7 +109,9 @@ class ForwardingPropertiesTest {
       for (int i = random.nextInt(7); i > 0; i--) {
         IpAddress address =
             IpAddress.parse((random.nextInt(3) == 0 ? "2001:db8::20" : "192.0.2.20") + i);
-        services.add(new ProbeTarget(address, 80, random.nextBoolean() ? Set.of() : someNodes()));
+        Role role = random.nextBoolean() ? Role.WITNESS : Role.EXAMINED;
+        services.add(
+            new ProbeTarget(address, 80, random.nextBoolean() ? Set.of() : someNodes(), role));
       }
       if (random.nextInt(4) == 0) {
         firewalled.add(any(lan.names));

@@ -19,6 +19,7 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.plan.ProbeTarget.Role;
 import io.herald.model.problem.Problem;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
@@ -111,6 +112,7 @@ final class SimulatedLan {
 
     private void send(Syn syn) {
       sent++;
+      sentToTenants += syn.address().equals(API) ? 0 : 1;
       String via = "n" + (syn.via().value() & 0xff);
       boolean forwarded = !answeredByKernel.contains(syn.address());
       boolean accepted = !refusedWithReset.contains(syn.address());
@@ -165,6 +167,11 @@ final class SimulatedLan {
     private void tick() {
       replies.forEach(check::replied);
       replies.clear();
+      check.clientsSampled(
+          failingClients.stream()
+              .filter(address -> name.equals("n1"))
+              .map(address -> new ProbeTarget(address, 80, Set.of()))
+              .toList());
       nextTick = now + check.tick(now).toNanos();
       states.forwarding(check.results(now));
       everReported.addAll(check.problems(now));
@@ -191,6 +198,10 @@ final class SimulatedLan {
 
   ToLongFunction<String> delay = via -> 0;
   int sent;
+  int sentToTenants;
+
+  /** The addresses whose clients get no answer at port 80 of "n1". */
+  final Set<IpAddress> failingClients = new TreeSet<>();
 
   private final Map<String, Speaker> speakers = new TreeMap<>();
   private final Map<String, SpeakerReport> bareReports = new HashMap<>();
@@ -198,17 +209,18 @@ final class SimulatedLan {
       new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingInt(Event::order));
   private SortedMap<String, SpeakerReport> reports = new TreeMap<>();
   private Plan plan = Plan.EMPTY;
+  private List<ProbeTarget> targets = List.of();
   private final Map<IpAddress, Long> lastClients = new HashMap<>();
   private int nextEvent;
   private long now;
 
-  /** Starts the speakers. "n1" announces one Service of each IP family, with policy Cluster. */
+  /** Starts the speakers. "n1" announces one witness of each IP family, with policy Cluster. */
   SimulatedLan(int nodes, long seed) {
     random = new Random(seed);
     for (int i = 1; i <= nodes; i++) {
       names.add("n" + i);
     }
-    services(new ProbeTarget(IPV4, 80, Set.of()), new ProbeTarget(IPV6, 80, Set.of()));
+    services(witness(IPV4), witness(IPV6));
     names.forEach(this::startSpeaker);
   }
 
@@ -217,9 +229,20 @@ final class SimulatedLan {
     return new SimulatedLan(nodes, 1).run(20);
   }
 
+  /** A healthy cluster that has run for a while, and whose Services ask for probes. */
+  static SimulatedLan examining(int nodes) {
+    return new SimulatedLan(nodes, 1)
+        .services(new ProbeTarget(IPV4, 80, Set.of()), new ProbeTarget(IPV6, 80, Set.of()))
+        .run(20);
+  }
+
+  static ProbeTarget witness(IpAddress address, String... nodes) {
+    return new ProbeTarget(address, 80, Set.of(nodes), Role.WITNESS);
+  }
+
   /** Sets the tenants' targets. Each is announced by its first node, or by "n1". */
   SimulatedLan services(ProbeTarget... services) {
-    List<ProbeTarget> targets = new ArrayList<>(List.of(API_SERVER));
+    targets = new ArrayList<>(List.of(API_SERVER));
     List<Assignment> assignments = new ArrayList<>();
     for (ProbeTarget service : services) {
       targets.add(service);
@@ -231,8 +254,27 @@ final class SimulatedLan {
               List.of(new Candidate(owner(service), LinkSelection.ALL)),
               1));
     }
-    plan = Plan.of(new PlanVersion(1, 1), assignments, POOLS).withProbeTargets(targets);
+    plan = Plan.of(new PlanVersion(1, 1), assignments, POOLS);
+    examineFailingPorts();
     return this;
+  }
+
+  /** Lets the targets at the reported addresses be examined, as the allocator does. */
+  private void examineFailingPorts() {
+    Set<IpAddress> failing =
+        reports.values().stream()
+            .flatMap(report -> report.checks().failingPorts().stream())
+            .map(ProbeTarget::address)
+            .collect(Collectors.toSet());
+    plan =
+        plan.withProbeTargets(
+            targets.stream()
+                .map(
+                    target ->
+                        failing.contains(target.address())
+                            ? new ProbeTarget(target.address(), target.port(), target.nodes())
+                            : target)
+                .toList());
   }
 
   /** Lets clients of an address complete handshakes through "n1" from now on. */
@@ -293,6 +335,7 @@ final class SimulatedLan {
         () -> {
           reports = new TreeMap<>(reports);
           reports.put(report.node(), report);
+          examineFailingPorts();
         });
   }
 

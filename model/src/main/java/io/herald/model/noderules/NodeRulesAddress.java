@@ -24,6 +24,8 @@ import java.util.Set;
  *     may lack some pods, because there are too many, or because the allocator runs release 0.6.0
  *     or earlier
  * @param probed whether the address's pods may be probed, which any of its Services can forbid
+ * @param sampledPorts the TCP ports at which a node reports clients that get no answer. They belong
+ *     to the Services that have a ready pod and that the forwarding check can probe
  */
 public record NodeRulesAddress(
     IpAddress address,
@@ -32,7 +34,8 @@ public record NodeRulesAddress(
     List<Port> ports,
     Optional<IpAddress> gateway,
     Optional<OtherPods> otherPods,
-    boolean probed)
+    boolean probed,
+    List<Integer> sampledPorts)
     implements AddressEntry {
 
   /** Creates an entry that lists only the ready pods. */
@@ -42,7 +45,12 @@ public record NodeRulesAddress(
       List<Cidr> pingSources,
       List<Port> ports,
       Optional<IpAddress> gateway) {
-    this(address, virtualMac, pingSources, ports, gateway, Optional.empty(), true);
+    this(address, virtualMac, pingSources, ports, gateway, Optional.empty(), true, List.of());
+  }
+
+  public NodeRulesAddress withSampledPorts(List<Integer> next) {
+    return new NodeRulesAddress(
+        address, virtualMac, pingSources, ports, gateway, otherPods, probed, next);
   }
 
   /** Returns the IP addresses of all pods, or empty if this entry may lack some. */

@@ -55,6 +55,8 @@ public record NodeView(
    *     to a probe. This speaker then has to check the node's health itself
    * @param host the IP address of the node's speaker, or an empty string if that speaker has
    *     published no report
+   * @param kubeletMissed whether the node's speaker is down, and its kubelet has not answered this
+   *     speaker's latest probe
    */
   public record Entry(
       NodeStatus status,
@@ -62,9 +64,21 @@ public record NodeView(
       HeartbeatStatus heartbeat,
       boolean standIn,
       boolean kernelAnswered,
-      String host) {
+      String host,
+      boolean kubeletMissed) {
     public static final Entry UNKNOWN =
         new Entry(NodeStatus.UNKNOWN, 0, HeartbeatStatus.UNKNOWN, false, false, "");
+
+    /** Creates the state of a node whose kubelet has missed no probe. */
+    public Entry(
+        NodeStatus status,
+        long since,
+        HeartbeatStatus heartbeat,
+        boolean standIn,
+        boolean kernelAnswered,
+        String host) {
+      this(status, since, heartbeat, standIn, kernelAnswered, host, false);
+    }
   }
 
   public NodeView {

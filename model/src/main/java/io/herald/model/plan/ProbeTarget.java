@@ -10,10 +10,27 @@ import java.util.TreeSet;
  *
  * @param nodes the nodes that forward the port if the Service has {@code externalTrafficPolicy:
  *     Local}; empty if every node forwards it
- * @param apiServer whether the Service is {@code default/kubernetes}. Only this Service can make a
- *     node fail the check, because users of the cluster could break any other
  */
-public record ProbeTarget(IpAddress address, int port, Set<String> nodes, boolean apiServer) {
+public record ProbeTarget(IpAddress address, int port, Set<String> nodes, Role role) {
+
+  /** Why a Service is a target, which decides when it is probed and what its silence means. */
+  public enum Role {
+    /**
+     * The Service {@code default/kubernetes}, which is always probed. Only this Service can make a
+     * node fail the check, because users of the cluster could break any other.
+     */
+    API_SERVER,
+    /**
+     * A Service whose clients get no answer, or whose annotation asks for probes. It is probed
+     * through all nodes, and its own address can move.
+     */
+    EXAMINED,
+    /**
+     * A Service that is probed only through a node that seems to have failed. Its answer clears the
+     * node, and its silence means nothing.
+     */
+    WITNESS
+  }
 
   /**
    * The first of the 64 ports from which the forwarding check may send its TCP probes. They lie
@@ -27,13 +44,17 @@ public record ProbeTarget(IpAddress address, int port, Set<String> nodes, boolea
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
   }
 
-  /** Creates the target for any Service other than {@code default/kubernetes}. */
+  /** Creates the target for an {@linkplain Role#EXAMINED examined} Service. */
   public ProbeTarget(IpAddress address, int port, Set<String> nodes) {
-    this(address, port, nodes, false);
+    this(address, port, nodes, Role.EXAMINED);
   }
 
   public static ProbeTarget ofApiServer(IpAddress clusterIp, int port) {
-    return new ProbeTarget(clusterIp, port, Set.of(), true);
+    return new ProbeTarget(clusterIp, port, Set.of(), Role.API_SERVER);
+  }
+
+  public boolean apiServer() {
+    return role == Role.API_SERVER;
   }
 
   public boolean isForwardedBy(String node) {

@@ -23,6 +23,8 @@ import java.util.Map;
  * @param unanswered the Service ports that have never answered this speaker's probes through their
  *     owners
  * @param cilium the configuration and health of Cilium on the node
+ * @param failingPorts at most {@link #MAX_FAILING_PORTS} Service ports at which real clients get no
+ *     answer through this node. The allocator has them probed
  */
 public record CheckReport(
     Result result,
@@ -33,7 +35,10 @@ public record CheckReport(
     DataPlane dataPlane,
     List<String> filteredLinks,
     List<UnansweredPort> unanswered,
-    CiliumReport cilium) {
+    CiliumReport cilium,
+    List<ProbeTarget> failingPorts) {
+
+  public static final int MAX_FAILING_PORTS = 64;
 
   public static final CheckReport NONE =
       new CheckReport(Result.NOT_RUN, KubeProxy.UNKNOWN, Map.of(), List.of());
@@ -117,9 +122,10 @@ public record CheckReport(
     refused = List.copyOf(refused);
     filteredLinks = List.copyOf(filteredLinks);
     unanswered = List.copyOf(unanswered);
+    failingPorts = List.copyOf(failingPorts);
   }
 
-  /** Creates a report without {@linkplain #unanswered unanswered ports} and without Cilium. */
+  /** Creates a report without unanswered or failing ports, and without Cilium. */
   public CheckReport(
       Result result,
       KubeProxy kubeProxy,
@@ -137,7 +143,22 @@ public record CheckReport(
         dataPlane,
         filteredLinks,
         List.of(),
-        CiliumReport.NONE);
+        CiliumReport.NONE,
+        List.of());
+  }
+
+  public CheckReport withFailingPorts(List<ProbeTarget> next) {
+    return new CheckReport(
+        result,
+        kubeProxy,
+        servedElsewhere,
+        silentPaths,
+        refused,
+        dataPlane,
+        filteredLinks,
+        unanswered,
+        cilium,
+        next);
   }
 
   public CheckReport withCilium(CiliumReport next) {
@@ -150,7 +171,8 @@ public record CheckReport(
         dataPlane,
         filteredLinks,
         unanswered,
-        next);
+        next,
+        failingPorts);
   }
 
   /**

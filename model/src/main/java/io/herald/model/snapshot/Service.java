@@ -99,6 +99,11 @@ public record Service(
         .map(ServiceCondition::message);
   }
 
+  /** Returns whether the Service has the annotation {@code herald.io/probe: "true"}. */
+  public boolean requestsProbes() {
+    return ServiceAnnotation.PROBE.of(this).orElse("").strip().equalsIgnoreCase("true");
+  }
+
   /** Returns the ports together with whether they are complete. */
   public UsedPorts usedPorts() {
     return new UsedPorts(ports, !omissions.ports());

@@ -23,7 +23,10 @@ public enum ServiceAnnotation {
   SPREAD("herald.io/spread"),
   /** Asks for a virtual MAC address, which moves between nodes with the Service's address. */
   VIRTUAL_MAC("herald.io/virtual-mac"),
-  /** Exempts the Service from every probe that reaches its pods, if the value is "false". */
+  /**
+   * Asks for continuous probes of the Service if the value is "true", and exempts it from every
+   * probe that reaches its pods if the value is "false".
+   */
   PROBE("herald.io/probe"),
   /**
    * Asks Herald to announce addresses that it did not allocate: those in {@code spec.externalIPs},

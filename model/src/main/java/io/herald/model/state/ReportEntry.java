@@ -114,7 +114,8 @@ public record ReportEntry(
         List.of(),
         new CiliumReport(
             labelled(Mode.values(), Mode::label, ciliumMode).orElse(Mode.UNKNOWN),
-            labelled(Agent.values(), Agent::label, ciliumAgent).orElse(Agent.UNKNOWN)));
+            labelled(Agent.values(), Agent::label, ciliumAgent).orElse(Agent.UNKNOWN)),
+        List.of());
   }
 
   private static <T> Optional<T> labelled(T[] values, Function<T, String> label, String wanted) {

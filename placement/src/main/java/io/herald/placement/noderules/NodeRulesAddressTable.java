@@ -15,6 +15,7 @@ import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
 import io.herald.model.table.Table;
 import io.herald.placement.owners.AddressHolders;
@@ -56,6 +57,9 @@ public final class NodeRulesAddressTable {
    * traffic away from pods on dead nodes.
    */
   public static final int MAX_PER_SERVICE = 1000;
+
+  /** The number of sampled ports that count as one toward {@link #MAX_PER_PART}. */
+  private static final int PORTS_PER_UNIT = 8;
 
   private final ClusterSnapshot snapshot;
   private final SortedMap<IpAddress, Set<ServiceKey>> users = new TreeMap<>();
@@ -157,8 +161,9 @@ public final class NodeRulesAddressTable {
   /**
    * Returns the table entry of each announced address. The table is replicated in parts, and if a
    * part would exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges.
-   * For those addresses, the nodes neither avoid pods on dead nodes nor answer ping. The other pods
-   * get only the space that is left, so that they never displace those features.
+   * For those addresses, the nodes neither avoid pods on dead nodes nor answer ping. The other
+   * pods, and then the sampled ports, get only the space that is left, so that they never displace
+   * those features.
    */
   private List<NodeRulesAddress> entries() {
     Map<IpAddress, Integer> sizes = new HashMap<>();
@@ -196,9 +201,32 @@ public final class NodeRulesAddressTable {
               snapshot.configuration().flatMap(configuration -> configuration.gatewayOf(address)),
               others.filter(pods -> reserve(used, address, pods.size())),
               holdingServices.getOrDefault(address, List.of()).stream()
-                  .allMatch(service -> service.exposure().probed())));
+                  .allMatch(service -> service.exposure().probed()),
+              List.of()));
+    }
+    for (IpAddress address : smallestFirst) {
+      List<Integer> ports = sampledPorts(address);
+      if (reserve(used, address, (ports.size() + PORTS_PER_UNIT - 1) / PORTS_PER_UNIT)) {
+        entries.put(address, entries.get(address).withSampledPorts(ports));
+      }
     }
     return List.copyOf(entries.values());
+  }
+
+  /**
+   * Returns the ports at which an unanswered client should cause probes. Other ports leave clients
+   * unanswered on purpose: they are closed, have source ranges, or have no ready pod.
+   */
+  private List<Integer> sampledPorts(IpAddress address) {
+    return services(address).stream()
+        .filter(service -> service.probePort() != 0)
+        .filter(service -> !snapshot.endpointsOf(service.key()).readyNodes().isEmpty())
+        .flatMap(service -> service.exposure().ports().values().stream())
+        .filter(port -> Ports.TCP.equals(port.protocol()))
+        .map(ServicePort::port)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Reserves space in the part of an address, and returns false if there is not enough. */

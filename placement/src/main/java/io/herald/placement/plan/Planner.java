@@ -113,7 +113,9 @@ public final class Planner {
     Plan next =
         placement
             .plan()
-            .withProbeTargets(ProbeTargets.pick(input.snapshot(), placement.plan(), now.routed()));
+            .withProbeTargets(
+                ProbeTargets.pick(
+                    input.snapshot(), placement.plan(), now.routed(), input.speakers()));
     boolean changed = !next.sameContent(plan);
     if (changed) {
       plan = next;

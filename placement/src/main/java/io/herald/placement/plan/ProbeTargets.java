@@ -5,10 +5,16 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.plan.ProbeTarget.Role;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.spread.Ports;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,60 +32,99 @@ import java.util.stream.Stream;
  * Picks the Service ports for the forwarding check, in which speakers probe Services through a node
  * to test whether that node forwards traffic. The plan lists these targets for all speakers.
  *
- * <p>The targets are the API server's Service and, for each IP family, {@link #CLUSTER_PER_FAMILY}
- * Services with {@code externalTrafficPolicy: Cluster} and {@link #LOCAL_PER_NODE} with {@code
- * Local} on each node; {@link #MAX_TARGETS} at most. The oldest Services of each namespace are
+ * <p>The targets are the API server's Service and, for each IP family, a few Services for each
+ * {@link Reason}; {@link #MAX_TARGETS} at most. The oldest Services of each namespace are
  * preferred, so that new Services do not change the choice. Services with source ranges or session
  * affinity, or without a TCP port or a ready pod, are not probed. The time taken is linear in the
  * number of Services and their nodes.
  */
 final class ProbeTargets {
 
+  static final int EXAMINED_PER_FAMILY = 8;
   static final int CLUSTER_PER_FAMILY = 4;
   static final int LOCAL_PER_NODE = 2;
   static final int MAX_NODES = 32;
   static final int MAX_TARGETS = 64;
 
-  private record Option(Service service, IpAddress address) {}
+  /** Why a Service is a target. The first reason that applies counts. */
+  private enum Reason {
+    /** A speaker reports that clients get no answer at one of the Service's ports. */
+    CLIENTS_FAIL,
+    /** The Service has the annotation {@code herald.io/probe: "true"}. */
+    REQUESTED,
+    /**
+     * The Service can clear a node that seems to have failed. There are {@link #CLUSTER_PER_FAMILY}
+     * such Services with {@code externalTrafficPolicy: Cluster}, and {@link #LOCAL_PER_NODE} with
+     * {@code Local} on each node.
+     */
+    WITNESS
+  }
+
+  private record Option(Service service, IpAddress address, int port, Reason reason) {}
 
   /**
-   * A group of Services of one IP family from which a few are picked for the probes that test
-   * whether nodes forward traffic.
+   * A group of Services from which a few are picked.
    *
-   * @param node the node on which the Services with {@code externalTrafficPolicy: Local} have pods;
-   *     empty for the Services with {@code Cluster}, which can be probed through any node
+   * @param node the node on which witnesses with {@code externalTrafficPolicy: Local} have pods;
+   *     empty for all other Services
    */
-  private record Group(IpFamily family, Optional<String> node) {}
+  private record Group(Reason reason, IpFamily family, Optional<String> node) {
+    int limit() {
+      if (reason != Reason.WITNESS) {
+        return EXAMINED_PER_FAMILY;
+      }
+      return node.isPresent() ? LOCAL_PER_NODE : CLUSTER_PER_FAMILY;
+    }
+  }
 
   /**
-   * The order of preference among possible probe targets: first Services with {@code
-   * externalTrafficPolicy: Cluster}, since they can be probed through every node, and then the
-   * oldest.
+   * The order of preference among possible probe targets. For each reason, Services with {@code
+   * externalTrafficPolicy: Cluster} come first, since they can be probed through every node, and
+   * then the oldest.
    */
   private static final Comparator<Option> ORDER =
-      Comparator.comparing((Option option) -> option.service().localTrafficOnly())
+      Comparator.comparing(Option::reason)
+          .thenComparing(option -> option.service().localTrafficOnly())
           .thenComparing(option -> option.service().created())
           .thenComparing(option -> option.service().key())
           .thenComparing(option -> option.address().family());
 
-  private ProbeTargets() {}
+  private final ClusterSnapshot snapshot;
+  private final Map<IpAddress, SortedSet<Integer>> failingPorts = new HashMap<>();
+  private final Map<Group, TreeSet<Option>> groups = new HashMap<>();
+
+  private ProbeTargets(ClusterSnapshot snapshot, Collection<SpeakerReport> speakers) {
+    this.snapshot = snapshot;
+    speakers.stream()
+        .filter(speaker -> !speaker.unreachable())
+        .flatMap(speaker -> speaker.checks().failingPorts().stream())
+        .forEach(
+            failing ->
+                failingPorts
+                    .computeIfAbsent(failing.address(), unused -> new TreeSet<>())
+                    .add(failing.port()));
+  }
 
   /**
    * Returns the Service ports that the speakers probe to test whether nodes forward traffic: the
    * API server's Service, followed by a few of the Services that are announced on layer 2 or over
    * BGP.
    */
-  static List<ProbeTarget> pick(ClusterSnapshot snapshot, Plan plan, List<RoutedAddress> routed) {
-    Map<Group, TreeSet<Option>> groups = new HashMap<>();
+  static List<ProbeTarget> pick(
+      ClusterSnapshot snapshot,
+      Plan plan,
+      List<RoutedAddress> routed,
+      Collection<SpeakerReport> speakers) {
+    ProbeTargets targets = new ProbeTargets(snapshot, speakers);
     for (Assignment assignment : plan.assignments().values()) {
       if (assignment.owner().isPresent()) {
-        assignment.services().forEach(key -> offer(groups, snapshot, key, assignment.address()));
+        assignment.services().forEach(key -> targets.offer(key, assignment.address()));
       }
     }
-    routed.forEach(route -> offer(groups, snapshot, route.service(), route.address()));
+    routed.forEach(route -> targets.offer(route.service(), route.address()));
 
     Map<Option, SortedSet<String>> chosen = new TreeMap<>(ORDER);
-    groups.forEach(
+    targets.groups.forEach(
         (group, options) -> {
           for (Option option : options) {
             SortedSet<String> nodes = chosen.computeIfAbsent(option, unused -> new TreeSet<>());
@@ -97,29 +142,37 @@ final class ProbeTargets {
         .map(service -> ProbeTarget.ofApiServer(service.clusterIps().get(0), service.probePort()));
   }
 
-  private static void offer(
-      Map<Group, TreeSet<Option>> groups,
-      ClusterSnapshot snapshot,
-      ServiceKey key,
-      IpAddress address) {
+  private void offer(ServiceKey key, IpAddress address) {
     Service service = snapshot.services().get(key);
     Set<String> ready = snapshot.endpointsOf(key).readyNodes();
     if (service == null || service.probePort() == 0 || ready.isEmpty()) {
       return;
     }
-    boolean local = service.localTrafficOnly();
+    Option option = option(service, address);
     List<Optional<String>> nodes =
-        local ? ready.stream().map(Optional::of).toList() : List.of(Optional.empty());
+        option.reason() == Reason.WITNESS && service.localTrafficOnly()
+            ? ready.stream().map(Optional::of).toList()
+            : List.of(Optional.empty());
     for (Optional<String> node : nodes) {
-      TreeSet<Option> oldest =
-          groups.computeIfAbsent(new Group(address.family(), node), unused -> new TreeSet<>(ORDER));
+      Group group = new Group(option.reason(), address.family(), node);
+      TreeSet<Option> oldest = groups.computeIfAbsent(group, unused -> new TreeSet<>(ORDER));
       // Add the Service as a possible target. If it has several addresses of this IP family, they
       // compare as equal, so only the first is added.
-      oldest.add(new Option(service, address));
-      if (oldest.size() > (local ? LOCAL_PER_NODE : CLUSTER_PER_FAMILY)) {
+      oldest.add(option);
+      if (oldest.size() > group.limit()) {
         oldest.remove(mostDispensable(oldest));
       }
     }
+  }
+
+  private Option option(Service service, IpAddress address) {
+    for (int port : failingPorts.getOrDefault(address, Collections.emptySortedSet())) {
+      if (service.exposure().ports().containsValue(new ServicePort(Ports.TCP, port))) {
+        return new Option(service, address, port, Reason.CLIENTS_FAIL);
+      }
+    }
+    Reason reason = service.requestsProbes() ? Reason.REQUESTED : Reason.WITNESS;
+    return new Option(service, address, service.probePort(), reason);
   }
 
   /**
@@ -151,10 +204,11 @@ final class ProbeTargets {
         service.localTrafficOnly() ? snapshot.endpointsOf(service.key()).readyNodes() : Set.of();
     return new ProbeTarget(
         option.address(),
-        service.probePort(),
+        option.port(),
         Stream.concat(chosenFor.stream(), ready.stream())
             .distinct()
             .limit(MAX_NODES)
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet()),
+        option.reason() == Reason.WITNESS ? Role.WITNESS : Role.EXAMINED);
   }
 }

@@ -56,6 +56,7 @@ class NodeRulesAddressTableTest {
   private final Random random = new Random(1);
   private boolean local;
   private boolean probed = true;
+  private int probePort;
   private Optional<NodeRulesStatus> status = Optional.of(NodeRulesStatus.STARTING);
 
   private ServiceKey add(int pods, String virtualMac) {
@@ -64,6 +65,7 @@ class NodeRulesAddressTableTest {
     Service service =
         (local ? builder.local() : builder)
             .annotation(ServiceAnnotation.VIRTUAL_MAC.key(), virtualMac)
+            .probePort(probePort)
             .ingress(address.toString())
             .exposure(
                 new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of(), 0, probed))
@@ -175,6 +177,27 @@ class NodeRulesAddressTableTest {
     var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
 
     assertThat(read.entries()).extracting(NodeRulesAddress::probed).containsExactly(true, false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, 80, true, true",
+    "true, 80, true, true",
+    "false, 0, true, false",
+    "false, 80, false, false"
+  })
+  void port_isSampled_ifItCanBeProbedAndHasAReadyPod(
+      boolean policyLocal, int port, boolean ready, boolean sampled) throws IOException {
+    local = policyLocal;
+    probePort = port;
+    endpoints.put(
+        add(1, "false"),
+        new Endpoints(ready, new TreeSet<>(ready ? Set.of("a") : Set.<String>of())));
+
+    var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
+    var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
+
+    assertThat(read.entries().get(0).sampledPorts()).isEqualTo(sampled ? List.of(80) : List.of());
   }
 
   @Test

@@ -208,12 +208,16 @@ class LargestMessagesTest {
         new SilentPath(name(), link.name(), ADDRESSES.get(0), true, Optional.of(name()), Set.of());
     var checks =
         new CheckReport(
-            CheckReport.Result.PENDING,
-            CheckReport.KubeProxy.UNKNOWN,
-            Map.of(),
-            Collections.nCopies(2 * ProbeTargets.MAX_TARGETS, silent),
-            Collections.nCopies(
-                ProbeTargets.MAX_TARGETS, new ProbeTarget(ADDRESSES.get(0), 65_535, Set.of())));
+                CheckReport.Result.PENDING,
+                CheckReport.KubeProxy.UNKNOWN,
+                Map.of(),
+                Collections.nCopies(2 * ProbeTargets.MAX_TARGETS, silent),
+                Collections.nCopies(
+                    ProbeTargets.MAX_TARGETS, new ProbeTarget(ADDRESSES.get(0), 65_535, Set.of())))
+            .withFailingPorts(
+                Collections.nCopies(
+                    CheckReport.MAX_FAILING_PORTS,
+                    new ProbeTarget(ADDRESSES.get(0), 65_535, Set.of())));
 
     SpeakerReport report =
         new SpeakerReport(

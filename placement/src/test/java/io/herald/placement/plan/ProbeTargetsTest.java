@@ -7,14 +7,20 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.snapshot.ServicePort;
 import io.herald.model.testing.ServiceBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +41,7 @@ class ProbeTargetsTest {
   private final Map<ServiceKey, Endpoints> endpoints = new HashMap<>();
   private final List<Assignment> assignments = new ArrayList<>();
   private final List<RoutedAddress> routed = new ArrayList<>();
+  private final List<ProbeTarget> failing = new ArrayList<>();
 
   /** Each Service is "kind:ready nodes", oldest first, and its port is its position. */
   @ParameterizedTest(name = "{0}")
@@ -61,6 +69,31 @@ class ProbeTargetsTest {
     assertThat(pick())
         .map(target -> target.port() + String.join("", target.nodes()))
         .containsExactly(expected.split(" "));
+  }
+
+  /** Clients get no answer at port 443 of "failing", and at a port that "closed" does not have. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          none by default           | cluster:a local:a                           |
+          the annotation            | cluster:a requested:a                       | 2
+          clients fail, on any Service | cluster:a cluster:a cluster:a cluster:a failing:a | 443
+          failing clients come first | requested:a failing:a                      | 443 1
+          a port of no Service      | closed:a                                    |
+          no ready endpoint         | failing: requested:                         |
+          """)
+  void examinesServicesOnlyForAReason(String what, String given, @Nullable String expected) {
+    for (String service : given.split(" ")) {
+      String[] parts = service.split(":", -1);
+      add(parts[0], parts[1].chars().mapToObj(Character::toString).toList());
+    }
+
+    assertThat(pick())
+        .filteredOn(target -> target.role() == ProbeTarget.Role.EXAMINED)
+        .map(target -> Integer.toString(target.port()))
+        .containsExactly(expected == null ? new String[0] : expected.split(" "));
   }
 
   @Test
@@ -98,9 +131,14 @@ class ProbeTargetsTest {
     ServiceBuilder builder =
         ServiceBuilder.service((kind.equals("other") ? "other/s" : "s") + (999 - number))
             .created(number)
-            .probePort(kind.equals("udp") ? 0 : number);
+            .probePort(kind.equals("udp") ? 0 : number)
+            .annotation(ServiceAnnotation.PROBE.key(), kind.equals("requested") ? "True" : "")
+            .exposure(new Exposure(Map.of(1L, new ServicePort("TCP", 443)), false, List.of()));
     Service service = (kind.equals("local") ? builder.local() : builder).build();
     IpAddress address = IpAddress.parse((kind.equals("ipv6") ? "fd00::" : "192.0.2.") + number);
+    if (kind.equals("failing") || kind.equals("closed")) {
+      failing.add(new ProbeTarget(address, kind.equals("failing") ? 443 : 22, Set.of()));
+    }
     services.put(service.key(), service);
     endpoints.put(service.key(), new Endpoints(true, new TreeSet<>(ready)));
     List<Candidate> owner =
@@ -114,6 +152,7 @@ class ProbeTargetsTest {
   }
 
   private List<ProbeTarget> pick() {
+    var speaker = new SpeakerReport("a", new MemberId("a:1#1"), List.of(), false);
     return ProbeTargets.pick(
         new ClusterSnapshot(
             services,
@@ -124,6 +163,7 @@ class ProbeTargetsTest {
             List.of(),
             PendingConfiguration.NONE),
         Plan.of(PlanVersion.NONE, assignments, List.of()),
-        routed);
+        routed,
+        List.of(speaker.withChecks(Optional.empty(), CheckReport.NONE.withFailingPorts(failing))));
   }
 }

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 @ExpectedFaults(ExpectedFaults.INVALID_CONFIGURATION)
 class MistakesIT {
   private static final String WEB = "192.168.1.210";
+  private static final String PROBED = "annotations: {herald.io/probe: 'true'}";
   private static final String POOL =
       "{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: %s, namespace: herald-system}, spec: {addresses: [%s], autoAssign: false}}";
 
@@ -202,8 +203,8 @@ class MistakesIT {
             "port http, but they declare only 80"),
         new Mistake(
             "by-number",
-            service("by-number", "").replace("port: 80", "port: 80, targetPort: 8080"),
-            service("by-number", "").replace("port: 80", "port: 80, targetPort: 80"),
+            service("by-number", PROBED).replace("port: 80", "port: 80, targetPort: 8080"),
+            service("by-number", PROBED).replace("port: 80", "port: 80, targetPort: 80"),
             "WrongTargetPort",
             "port 8080 of the pods",
             "set targetPort"),

@@ -182,8 +182,6 @@ class SilentPodAssumptionsIT extends TrafficFixture {
     var pod = herald.kubectl("get pods -o name --field-selector=spec.nodeName=" + c).strip();
     herald.kubectl("label --overwrite " + pod + " only=here");
     createOtherService("only: here");
-    // The forwarding check moves only an address that has answered through the node before.
-    pause(15_000);
     var local = request(ADDRESS);
     var repair = Fault.BROKEN_TUNNEL.inject(cluster, a);
     try (var clients = new ManyClients(cluster.clientHost(), 3)) {

@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.cluster.spread.Target;
 import io.herald.lab.node.Node;
+import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.model.testing.TestProcess;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -14,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that {@code herald.io/probe: "false"} keeps all of Herald's packets away from a pod. */
+/** Tests which of Herald's packets reach a pod, with and without {@code herald.io/probe}. */
 @OnCluster(installed = false)
 class UnprobedServicesIT extends TrafficFixture {
 
@@ -39,6 +41,44 @@ class UnprobedServicesIT extends TrafficFixture {
   }
 
   @Test
+  void idlePods_getNoPacket_andAnAddressMovesWhenItsClientsGetNoAnswer() {
+    installAsTheReadmeSays();
+    removeReadinessProbe("server");
+    workload.awaitHealthy(targets);
+    settle();
+    var servers = count("server", 3);
+    await("the probes after the rollout to end").until(() -> packetsDuring(servers, 5) == 0);
+
+    long received = packetsDuring(servers, 120);
+    Figures.print("idle pods without the annotation", received + " packets in two minutes");
+    assertThat(received).as("packets to the pods").isZero();
+
+    // The node drops the SYNs itself, as it does for a NetworkPolicy. Established flows still work.
+    a.namespace()
+        .run(
+            "nft",
+            "add table inet test; add chain inet test drops { type filter hook forward priority -10; };"
+                + " add rule inet test drops tcp flags syn / syn,ack ct original proto-dst 80 drop")
+        .orThrow("nft");
+    long begun = System.nanoTime();
+    var requests = targets.stream().map(target -> request(target.address())).toList();
+    try {
+      await().atMost(Duration.ofMinutes(2)).until(() -> !announcers().contains(a));
+    } finally {
+      requests.forEach(RunningProbe::stop);
+    }
+    Figures.print(
+        "the owner drops the SYNs of %d addresses".formatted(targets.size()),
+        "all moved after " + Figures.seconds(Duration.ofNanos(System.nanoTime() - begun)));
+    workload.awaitServing(targets, Set.of());
+    await("the probes to end").until(() -> packetsDuring(servers, 10) == 0);
+
+    herald.kubectl("annotate service cluster herald.io/probe=true");
+    await("the requested probes").until(() -> packetsDuring(servers, 5) > 0);
+    herald.kubectl("annotate service cluster herald.io/probe-");
+  }
+
+  @Test
   void annotatedServices_podsGetNoPacket_andTheAddressesAreSpreadAndFailOver() {
     targets = Target.ON_LAN;
     herald.useSpreadOverlay();
@@ -47,6 +87,7 @@ class UnprobedServicesIT extends TrafficFixture {
     herald.awaitSpeakers();
     workload.awaitHealthy(targets);
     herald.web("control", 1, "externalTrafficPolicy: Local");
+    herald.kubectl("annotate service control herald.io/probe=true");
     removeReadinessProbe("control");
     workload.awaitRings();
     settle();
@@ -66,7 +107,7 @@ class UnprobedServicesIT extends TrafficFixture {
     long received = packets(servers) - before;
     Figures.print(
         "idle pods",
-        "%d packets in two minutes with the annotation, %d in one minute without it"
+        "%d packets in two minutes with the value false, %d in one minute with true"
             .formatted(received, probes));
     assertThat(received).as("packets to the annotated Services' pods").isZero();
     assertThat(probes).as("packets to the other Service's pod").isGreaterThan(10);

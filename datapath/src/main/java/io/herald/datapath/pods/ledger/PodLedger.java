@@ -166,7 +166,8 @@ public final class PodLedger {
         List.of(),
         Optional.empty(),
         Optional.of(NodeRulesAddress.OtherPods.NONE),
-        entry.probed());
+        entry.probed(),
+        List.of());
   }
 
   private void recordEntry(NodeRulesAddress before, NodeRulesAddress after, long now) {

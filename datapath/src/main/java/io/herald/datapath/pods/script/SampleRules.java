@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 
 /**
  * Generates the nftables rules that record a sample of the SYNs which external clients send to each
- * pod. The speaker then asks conntrack whether those SYNs were answered. The rules are in a NAT
- * chain, which only the first packet of a connection passes, so they cost the other packets
- * nothing.
+ * pod, and to each Service port. The speaker then asks conntrack whether those SYNs were answered.
+ * The rules are in NAT chains, which only the first packet of a connection passes, so they cost the
+ * other packets nothing.
  */
 public final class SampleRules {
 
@@ -29,13 +29,16 @@ public final class SampleRules {
   /**
    * The declarations of the nftables sets that record a sample of the clients' SYNs, for one IP
    * family. {@code syns} holds the SYNs, and none is added while it is full. {@code sampled}
-   * briefly lists a pod and a Service port after each recorded SYN, which limits the rate.
+   * briefly lists a pod and a Service port after each recorded SYN, which limits the rate. {@code
+   * arrivals} and {@code arrived} do the same for the SYNs that have not been routed yet.
    */
   private static final String SETS =
       """
       add set $table addresses$v { type $type; }
       add set $table sampled$v { type $type . inet_service . $type; flags dynamic, timeout; timeout 400ms; size 4096; }
-      add set $table syns$v { type iface_index . $type . inet_service . $type . inet_service; flags dynamic, timeout; timeout %ds; size 1024; }
+      add set $table syns$v { type iface_index . $type . inet_service . $type . inet_service; flags dynamic, timeout; timeout %1$ds; size 1024; }
+      add set $table arrived$v { type $type . inet_service; flags dynamic, timeout; timeout 1s; size 4096; }
+      add set $table arrivals$v { type $type . inet_service . $type . inet_service; flags dynamic, timeout; timeout %1$ds; size 1024; }
       """
           .formatted(LIFETIME.toSeconds());
 
@@ -51,6 +54,19 @@ public final class SampleRules {
       ct original $ip daddr . ct original proto-dst . $ip daddr != @sampled$v \
       add @syns$v { meta iif . $ip saddr . tcp sport . ct original $ip daddr . ct original proto-dst } \
       add @sampled$v { ct original $ip daddr . ct original proto-dst . $ip daddr }
+      """;
+
+  /**
+   * The rule that records a client's SYN as it arrives. Unlike {@link #SAMPLE}, it also sees a SYN
+   * that the node then drops, as when a Service's rules are missing or a NetworkPolicy rejects it.
+   */
+  private static final String ARRIVAL =
+      """
+      meta iif { %1$s } tcp flags & (syn | ack) == syn $ip daddr @addresses$v meta pkttype @lease \
+      $ip saddr != $prober tcp sport != %2$d-%3$d \
+      $ip daddr . tcp dport != @arrived$v \
+      add @arrivals$v { $ip saddr . tcp sport . $ip daddr . tcp dport } \
+      add @arrived$v { $ip daddr . tcp dport }
       """;
 
   /**
@@ -79,6 +95,9 @@ public final class SampleRules {
             .collect(Collectors.joining(", "));
     String rule =
         SAMPLE.formatted(indexes, ProbeTarget.FIRST_SOURCE_PORT, ProbeTarget.LAST_SOURCE_PORT);
+    String arrival =
+        ARRIVAL.formatted(indexes, ProbeTarget.FIRST_SOURCE_PORT, ProbeTarget.LAST_SOURCE_PORT);
+    StringBuilder arrivals = new StringBuilder();
     StringBuilder sets = new StringBuilder();
     StringBuilder rules = new StringBuilder();
     for (IpFamily family : IpFamily.values()) {
@@ -92,9 +111,13 @@ public final class SampleRules {
         Template template = Template.of(TABLE, family);
         sets.append(template.expand(SETS + addresses));
         rules.append(template.expand(rule));
+        arrivals.append(template.expand(arrival));
       }
     }
-    return sets + Template.natChain(TABLE + " sample", "postrouting priority 90", rules.toString());
+    // Record arrivals before the chains that translate a packet, because those end the NAT hook.
+    return sets
+        + Template.natChain(TABLE + " arrival", "prerouting priority -120", arrivals.toString())
+        + Template.natChain(TABLE + " sample", "postrouting priority 90", rules.toString());
   }
 
   /**
@@ -103,5 +126,13 @@ public final class SampleRules {
    */
   public static String set(IpFamily family) {
     return NftNames.set("syns", family);
+  }
+
+  /**
+   * Returns the name of the nftables set that holds the arriving SYNs of an IP family. Its fields
+   * are in the order of those of {@link TcpConnection}.
+   */
+  public static String arrivals(IpFamily family) {
+    return NftNames.set("arrivals", family);
   }
 }

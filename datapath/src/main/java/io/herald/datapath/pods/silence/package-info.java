@@ -1,4 +1,7 @@
-/** Decides from samples and probes which ready pods do not answer. The classes do no I/O. */
+/**
+ * Decides from samples and probes which ready pods and Service ports do not answer. The classes do
+ * no I/O.
+ */
 @NullMarked
 package io.herald.datapath.pods.silence;
 

@@ -238,7 +238,8 @@ final class LedgerScenario {
                 : Optional.of(
                     new OtherPods(
                         Set.copyOf(pods("local")), others, Set.copyOf(pods("terminating")))),
-            !kind.equals("unprobed"));
+            !kind.equals("unprobed"),
+            List.of());
     if (kind.equals("wider")) {
       var other =
           new NodeRulesAddress(ADDRESS.next(), false, List.of(), List.of(), Optional.empty());

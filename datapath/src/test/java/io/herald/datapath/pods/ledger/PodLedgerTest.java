@@ -259,7 +259,8 @@ class PodLedgerTest {
             List.of(),
             Optional.empty(),
             Optional.of(OtherPods.NONE),
-            true);
+            true,
+            List.of());
     Sweep full = ledger.newSweep(Set.of(), PodDecisions.empty(), 0);
     ledger.update(List.of(entry), Map.of(), NodeView.EMPTY, Map.of(), 1);
     Sweep targeted = ledger.newSweep(Set.of(pod), PodDecisions.empty(), 2);

@@ -147,6 +147,13 @@ public final class Workload {
     lab.api().apply(serviceObject(name, EVERYWHERE));
   }
 
+  /** Creates a Service that selects all pods, and asks Herald to probe it continuously. */
+  public void probedService(String name) {
+    var service = serviceObject(name, EVERYWHERE);
+    Json.child(service, "metadata").putObject("annotations").put("herald.io/probe", "true");
+    lab.api().apply(service);
+  }
+
   /** Creates or updates a Service so that only the pods on this node serve it. */
   public void serviceOf(String name, Node node) {
     lab.api().apply(serviceObject(name, Map.of(NODE_LABEL, node.name())));

@@ -107,7 +107,7 @@ class CommandsIT {
     var workload = new Workload(cluster.lab());
     cluster.addHopToPods();
     workload.pods(LIMIT);
-    workload.service("everywhere");
+    workload.probedService("everywhere");
     var address = cluster.serve("everywhere");
     var owner = cluster.awaitOneAnswerer(address);
     owner.namespace().ip("route flush root 10.244.0.0/16 dev eth0");

@@ -70,7 +70,10 @@ class NodeFailuresIT {
       """
       apiVersion: v1
       kind: Service
-      metadata: {name: %s, namespace: default, annotations: {herald.io/preferred-node: "%s"}}
+      metadata:
+        name: %s
+        namespace: default
+        annotations: {herald.io/preferred-node: "%s", herald.io/probe: "true"}
       spec:
         type: LoadBalancer
         sessionAffinity: %s

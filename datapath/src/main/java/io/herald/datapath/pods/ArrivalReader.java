@@ -1,0 +1,70 @@
+package io.herald.datapath.pods;
+
+import io.herald.datapath.kernel.Conntrack;
+import io.herald.datapath.kernel.NfTables;
+import io.herald.datapath.pods.script.SampleRules;
+import io.herald.datapath.pods.silence.FailingPorts;
+import io.herald.model.net.Flow;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.TcpConnection;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.ProbeTarget;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Reads the arriving SYNs that {@link SampleRules} has recorded, asks conntrack at the next reading
+ * whether they were answered, and gives the results to {@link FailingPorts}. Not thread-safe.
+ */
+final class ArrivalReader {
+
+  /**
+   * The shortest time between two readings. A client repeats a lost SYN after a second, so a single
+   * lost packet does not count.
+   */
+  private static final Duration INTERVAL = Duration.ofMillis(1500);
+
+  private final FailingPorts ports = new FailingPorts();
+  private Set<TcpConnection> seen = Set.of();
+  private List<TcpConnection> pending = List.of();
+  private List<ProbeTarget> failing = List.of();
+  private long readAt = System.nanoTime();
+
+  void updateTable(List<NodeRulesAddress> table) {
+    ports.updateTable(table);
+  }
+
+  /** Reads the kernel's records if that is due, and returns the ports whose clients fail. */
+  List<ProbeTarget> read(List<IpFamily> families, long now) throws IOException {
+    if (now - readAt >= INTERVAL.toNanos()) {
+      // Skip SYNs that have waited for too long, because conntrack soon forgets closed connections.
+      List<TcpConnection> due = now - readAt < SampleRules.LIFETIME.toNanos() ? pending : List.of();
+      Map<TcpConnection, Flow> flows = due.isEmpty() ? Map.of() : Conntrack.find(due);
+      // A SYN has no entry if this node has dropped it, or if the pod has refused it.
+      failing = ports.record(due, syn -> flows.containsKey(syn) && flows.get(syn).answered(), now);
+      pending = List.of();
+      Set<TcpConnection> recorded = recorded(families);
+      pending = recorded.stream().filter(syn -> !seen.contains(syn) && ports.covers(syn)).toList();
+      seen = recorded;
+      readAt = now;
+    }
+    return failing;
+  }
+
+  private static Set<TcpConnection> recorded(List<IpFamily> families) throws IOException {
+    Set<TcpConnection> recorded = new HashSet<>();
+    for (IpFamily family : families) {
+      recorded.addAll(
+          NfTables.expiring(
+                  SampleRules.TABLE,
+                  SampleRules.arrivals(family),
+                  key -> NfTables.connection(key, family))
+              .keySet());
+    }
+    return recorded;
+  }
+}
