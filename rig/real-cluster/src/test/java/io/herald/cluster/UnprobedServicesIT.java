@@ -34,6 +34,18 @@ class UnprobedServicesIT extends TrafficFixture {
       }
       """;
 
+  /** Drops the SYNs for the Services' addresses. Other nodes still reach this node's pod. */
+  private static final String DROP_SYNS =
+      """
+      table inet test {
+        chain forward {
+          type filter hook forward priority -10;
+          tcp flags syn / syn,ack ct original ip daddr 192.168.1.208/28 drop
+          tcp flags syn / syn,ack ct original ip6 daddr fd00:192:168:1::210/124 drop
+        }
+      }
+      """;
+
   private static final Pattern PACKETS = Pattern.compile("packets (\\d+)");
 
   UnprobedServicesIT(TestCluster herald, @TempDir Path folder) {
@@ -41,25 +53,19 @@ class UnprobedServicesIT extends TrafficFixture {
   }
 
   @Test
-  void idlePods_getNoPacket_andAnAddressMovesWhenItsClientsGetNoAnswer() {
-    installAsTheReadmeSays();
-    removeReadinessProbe("server");
-    workload.awaitHealthy(targets);
-    settle();
-    var servers = count("server", 3);
-    await("the probes after the rollout to end").until(() -> packetsDuring(servers, 5) == 0);
+  void idlePods_getNoPacket() {
+    var servers = serveIdlePods();
 
     long received = packetsDuring(servers, 120);
     Figures.print("idle pods without the annotation", received + " packets in two minutes");
     assertThat(received).as("packets to the pods").isZero();
+  }
 
-    // The node drops the SYNs itself, as it does for a NetworkPolicy. Established flows still work.
-    a.namespace()
-        .run(
-            "nft",
-            "add table inet test; add chain inet test drops { type filter hook forward priority -10; };"
-                + " add rule inet test drops tcp flags syn / syn,ack ct original proto-dst 80 drop")
-        .orThrow("nft");
+  @Test
+  void ownerLeavesClientsUnanswered_theAddressesMove_andTheProbesEnd() {
+    var servers = serveIdlePods();
+
+    a.namespace().run("nft", DROP_SYNS).orThrow("nft");
     long begun = System.nanoTime();
     var requests = targets.stream().map(target -> request(target.address())).toList();
     try {
@@ -75,7 +81,16 @@ class UnprobedServicesIT extends TrafficFixture {
 
     herald.kubectl("annotate service cluster herald.io/probe=true");
     await("the requested probes").until(() -> packetsDuring(servers, 5) > 0);
-    herald.kubectl("annotate service cluster herald.io/probe-");
+  }
+
+  private List<Pod> serveIdlePods() {
+    installAsTheReadmeSays();
+    removeReadinessProbe("server");
+    workload.awaitHealthy(targets);
+    settle();
+    var servers = count("server", 3);
+    await("the probes after the rollout to end").until(() -> packetsDuring(servers, 5) == 0);
+    return servers;
   }
 
   @Test
