@@ -82,9 +82,9 @@ crds:
   enabled: true
 
 prometheus:
-  # Adds pod annotations for a Prometheus that runs without the operator.
+  # Adds pod annotations for a Prometheus that runs without the operator. It sends no token, so also set metricsPort.
   scrapeAnnotations: false
-  # A second port, only for /metrics; 0 means none. The monitors below use the management port.
+  # A second port that serves all metrics to anyone; 0 means none. The monitors below use the management port and the token.
   metricsPort: 0
   # Lets this Prometheus service account discover the speakers, if it lacks cluster-wide permissions.
   rbacPrometheus: true

@@ -1,5 +1,5 @@
 # Alerts for Prometheus (rule_files), under the names and on the metrics that MetalLB's users know.
-# Scrape port 8558, path /metrics, of every node: the endpoints of the Service herald-management.
+# Scrape port 8558, path /metrics, of every node, with the token from the Secret herald-token, as pod-monitor.yaml does.
 # docs/alerts.md is generated from this file. The annotation "manual" names the page that says more about an alert.
 groups:
   - name: herald
@@ -300,6 +300,18 @@ groups:
           description: >-
             The speaker or its node is down, or a firewall blocks its port. Run `kubectl herald doctor`. A rolling update or a drain
             does not raise this alert.
+      - alert: HeraldScrapedWithoutToken
+        # The speakers report this problem for 5 minutes after a scrape, so a single one cannot raise the alert.
+        expr: max(herald_problems{code="ScrapedWithoutToken"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A Prometheus scrapes the speakers without a valid token
+          description: >-
+            That Prometheus lacks the metrics about Services, addresses, pools and BGP peers, so their alerts cannot fire. Let it
+            send the current token from the Secret `herald-token`, or let it scrape the metrics port.
+          manual: docs/operating.md#scraping
       - alert: HeraldProblem
         # Every speaker reports the excluded codes, and their own alerts name the node.
         expr: max by (instance, code) (herald_problems{severity="error", code!~"NodeDown|SpeakerDown|NodeCheckFailed"}) > 0

@@ -11,7 +11,7 @@ Applies the values to the DaemonSet in place. The argument is a dict of .object 
 {{- $_ := set $annotations "checksum/settings" (toYaml $settings | sha256sum) }}
 {{- end }}
 {{- if .Values.prometheus.scrapeAnnotations }}
-{{- $port := get $settings "HERALD_NETWORK_MANAGEMENT_PORT" | default "8558" }}
+{{- $port := coalesce .Values.prometheus.metricsPort (get $settings "HERALD_NETWORK_MANAGEMENT_PORT") "8558" | toString }}
 {{- $_ := mustMerge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" $port) }}
 {{- end }}
 {{- /* Drop the manifests' scrape annotations. With a PodMonitor, they would make Prometheus scrape each pod twice. */}}

@@ -4,7 +4,8 @@
 {{- $monitor := get $prometheus (untitle $kind) }}
 {{- if $monitor.enabled }}
 {{- $about := $monitor.speaker | default $monitor }}
-{{- $endpoint := dict "port" "management" "path" "/metrics" }}
+{{- $token := dict "credentials" (dict "name" "herald-token" "key" "token") }}
+{{- $endpoint := dict "port" "management" "path" "/metrics" "authorization" $token }}
 {{- range $field := list "interval" "relabelings" "metricRelabelings" }}
 {{- with get $monitor $field }}
 {{- $_ := set $endpoint $field . }}

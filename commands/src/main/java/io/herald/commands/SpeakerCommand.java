@@ -70,8 +70,8 @@ final class SpeakerCommand implements Callable<Integer> {
       names = "--port",
       paramLabel = "PORT",
       description =
-          "Extra port that serves /metrics, 0 for none (herald.metrics.port). /metrics is always"
-              + " on the management port as well.")
+          "Extra port that serves all metrics to anyone, 0 for none (herald.metrics.port). The"
+              + " management port always serves them with the token.")
   private @Nullable Integer port;
 
   @Option(

@@ -249,6 +249,11 @@ public record Keyring(
     return keys;
   }
 
+  /** Returns the newest key and the one that it replaces, even if that is no longer accepted. */
+  List<SpeakerKey> newestAndPrevious() {
+    return Stream.concat(Stream.of(newest), previous.stream()).toList();
+  }
+
   /**
    * Returns the certificates that TLS trusts at {@code now}. These are normally only those of the
    * accepted keys, because trusting their CA would also admit revoked keys. If this speaker does

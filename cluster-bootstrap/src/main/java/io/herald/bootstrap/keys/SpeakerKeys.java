@@ -259,6 +259,14 @@ public final class SpeakerKeys implements AutoCloseable {
   }
 
   /**
+   * Returns the keys whose tokens may read all metrics. The previous key is among them until the
+   * next rotation, because the Prometheus operator can take days to read a changed Secret.
+   */
+  public List<SpeakerKey> acceptedForMetrics() {
+    return known().newestAndPrevious();
+  }
+
+  /**
    * Returns the keys for heartbeats: first the one to sign with, and then any other that is
    * accepted. The list is empty if encryption is off.
    */

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the access token for the speakers' read-only HTTP pages in the Secret {@code
- * herald-token}, so that users can inspect Herald without access to the speakers' private key.
- * Speakers derive the token from that key, and never take it from this Secret.
+ * herald-token}, so that users and Prometheus can inspect Herald without access to the speakers'
+ * private key. Speakers derive the token from that key, and never take it from this Secret.
  */
 public final class TokenSecret {
   public static final String NAME = "herald-token";
@@ -48,7 +48,8 @@ public final class TokenSecret {
       if (!failing) {
         log.atWarn()
             .addKeyValue("reason", e.getMessage())
-            .log("cannot publish the read-only token, which the role herald-viewer depends on");
+            .log(
+                "cannot publish the read-only token, which Prometheus and the role herald-viewer depend on");
       }
       failing = true;
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "token",
     description = {
-      "Prints the token for requests to a speaker's management port. Send it in the header Herald-Token to read anything other than probes and metrics. The token changes when the speakers' key does.",
+      "Prints the token for requests to a speaker's management port. Send it in the header Herald-Token, or as a bearer token, to read anything other than probes and the public metrics. The token changes when the speakers' key does.",
       "",
       "You need the Role herald-viewer, or the permission to get the Secret with the speakers' key."
     },

@@ -75,11 +75,6 @@ final class InstallChecks {
         FeatureVariables.NODE_RULES,
         features.rules() != InstallFeatures.Rules.OFF,
         "--no-node-rules");
-    if (features.spread()) {
-      findings.warning(
-          "once any Service has the annotation herald.io/virtual-mac, every node sends from a second MAC address, which can"
-              + " trip a switch's port security; HERALD_VIRTUAL_MACS_POOLS or HERALD_VIRTUAL_MACS_ENABLED restricts it (docs/failover.md)");
-    }
     if (facts.nodes().stream()
         .anyMatch(node -> node.at("spec").text("providerID").startsWith("kind://"))) {
       findings.warning(

@@ -49,7 +49,7 @@ final class InstallOptions {
       names = "--spread",
       negatable = true,
       description =
-          "Let Services ask for spreading and virtual MAC addresses. It includes the node rules, which --no-spread keeps.")
+          "Let Services ask for spreading, and for virtual MAC addresses in the pools that you allow. It includes the node rules, which --no-spread keeps.")
   @Nullable Boolean spread;
 
   @Option(

@@ -52,6 +52,7 @@ public enum ProblemCode {
   ROUTER_FAILED("RouterFailed"),
   RULES_FAILED("RulesFailed"),
   NODE_CHECK_UNDECIDED("NodeCheckUndecided"),
+  SCRAPED_WITHOUT_TOKEN("ScrapedWithoutToken"),
   SERVICE_IGNORED("ServiceIgnored"),
   SESSION_DOWN("SessionDown"),
   SPEAKER_DOWN("SpeakerDown"),

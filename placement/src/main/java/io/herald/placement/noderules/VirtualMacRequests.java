@@ -30,6 +30,10 @@ import java.util.stream.Stream;
  * Selects the addresses that get a virtual MAC address, which Services request with {@code
  * herald.io/virtual-mac}, and computes each such Service's condition {@code VirtualMAC}. An
  * instance describes one state of the cluster.
+ *
+ * <p>One request makes every node send from a second MAC address, which can trip a switch's port
+ * security. The administrator must therefore name the pools in which requests are granted. If none
+ * is named, only the Services whose condition shows an earlier grant keep theirs.
  */
 public final class VirtualMacRequests {
   /**
@@ -37,6 +41,20 @@ public final class VirtualMacRequests {
    * and needs an entry in the network card's unicast filter.
    */
   public static final int MAX_ADDRESSES = 64;
+
+  /** The entry in the list of pools that allows every address, also one that is in no pool. */
+  private static final String ALL_POOLS = "*";
+
+  private static final String INVALID_ANNOTATION = "InvalidAnnotation";
+  private static final String NOT_ENABLED = "NotEnabled";
+  private static final String POOL_NOT_ALLOWED = "PoolNotAllowed";
+
+  /**
+   * The reasons that refuse a request itself. Every other reason means that the request was
+   * allowed, even if the nodes cannot use the virtual MAC address at the moment.
+   */
+  private static final Set<String> DENIALS =
+      Set.of(INVALID_ANNOTATION, NOT_ENABLED, POOL_NOT_ALLOWED);
 
   private final SpreadInput input;
   private final SpreadSettings settings;
@@ -81,9 +99,20 @@ public final class VirtualMacRequests {
   private ServiceCondition decide(Service service, AddressHolders holders) {
     if (!value(service).equalsIgnoreCase("true")) {
       return refusal(
-          "InvalidAnnotation",
+          INVALID_ANNOTATION,
           "metadata.annotations.%s is \"%s\"; write \"true\" or \"false\""
               .formatted(ServiceAnnotation.VIRTUAL_MAC.key(), value(service)));
+    }
+    // These two checks come before any other reason, which would count as a grant in the next pass.
+    if (!settings.enabled()) {
+      return refusal(
+          NOT_ENABLED,
+          "virtual MAC addresses are turned off; run bin/install --spread, or set the Helm value speaker.spread.enabled");
+    }
+    if (settings.virtualMacPools().isEmpty() && !wasAllowed(service)) {
+      return refusal(
+          POOL_NOT_ALLOWED,
+          "no pool allows virtual MAC addresses; have an administrator name this Service's pool in the speakers' setting herald.virtual-macs.pools");
     }
     List<Assignment> planned =
         Stream.concat(service.ingress().stream(), service.externalIps().stream())
@@ -112,16 +141,10 @@ public final class VirtualMacRequests {
   }
 
   private Optional<ServiceCondition> grant(IpAddress address, AddressHolders holders) {
-    if (!settings.enabled()) {
+    if (isOutsideNamedPools(address)) {
       return Optional.of(
           refusal(
-              "NotEnabled",
-              "virtual MAC addresses are turned off; run bin/install --spread, or set the Helm value speaker.spread.enabled"));
-    }
-    if (!isAllowed(address)) {
-      return Optional.of(
-          refusal(
-              "PoolNotAllowed",
+              POOL_NOT_ALLOWED,
               address
                   + " is in none of the pools that the speakers' setting herald.virtual-macs.pools names; use an address from one of them, or have an administrator add this pool"));
     }
@@ -147,10 +170,17 @@ public final class VirtualMacRequests {
                     + " addresses can have a virtual MAC address; remove the annotation from another Service"));
   }
 
-  private boolean isAllowed(IpAddress address) {
+  /** Tenants cannot forge the condition, because Kubernetes' roles let them only read a status. */
+  private static boolean wasAllowed(Service service) {
+    ServiceCondition stored = service.conditions().get(ServiceCondition.VIRTUAL_MAC);
+    return stored != null && !DENIALS.contains(stored.reason());
+  }
+
+  private boolean isOutsideNamedPools(IpAddress address) {
     Set<String> pools = settings.virtualMacPools();
-    return pools.isEmpty()
-        || input.snapshot().configuration().filter(all -> all.isInAny(pools, address)).isPresent();
+    return !pools.isEmpty()
+        && !pools.contains(ALL_POOLS)
+        && input.snapshot().configuration().filter(all -> all.isInAny(pools, address)).isEmpty();
   }
 
   /**
@@ -169,7 +199,7 @@ public final class VirtualMacRequests {
     if (lacking.isPresent()) {
       return Optional.of(
           refusal(
-              "NotEnabled",
+              NOT_ENABLED,
               "the speaker on "
                   + lacking.get()
                   + " is of an earlier release or lacks NET_ADMIN; run bin/install --spread, or set the Helm value speaker.spread.enabled"));

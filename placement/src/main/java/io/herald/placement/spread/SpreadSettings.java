@@ -8,7 +8,7 @@ import java.util.Set;
  *
  * @param enabled whether Services may ask for spreading or for a virtual MAC address
  * @param pools the pools whose addresses may be spread; empty for all
- * @param virtualMacPools the pools whose addresses may have a virtual MAC address; empty for all
+ * @param virtualMacPools the pools whose addresses may get a virtual MAC address; "*" for all
  * @param silentNodeTimeout how long packets are still passed to a node that does not respond,
  *     before its connections are reset
  */

@@ -24,6 +24,7 @@ import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
+import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.table.Table;
@@ -283,7 +284,8 @@ class NodeRulesAddressTableTest {
 
     assertThat(
             new VirtualMacRequests(
-                    input(), new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)))
+                    input(),
+                    new SpreadSettings(true, Set.of(), Set.of("lan"), Duration.ofSeconds(5)))
                 .conditions()
                 .get(key))
         .extracting("holds", "reason")
@@ -294,6 +296,7 @@ class NodeRulesAddressTableTest {
   @ParameterizedTest
   @CsvSource({
     "lan, 1, Verifying, probes",
+    "*, 1, Verifying, probes",
     "other, 0, PoolNotAllowed, herald.virtual-macs.pools",
     "missing, 0, PoolNotAllowed, herald.virtual-macs.pools"
   })
@@ -314,5 +317,51 @@ class NodeRulesAddressTableTest {
         .hasSize(granted);
     assertThat(requests.conditions().get(key)).extracting("reason").isEqualTo(reason);
     assertThat(requests.conditions().get(key)).extracting("message").asString().contains(text);
+  }
+
+  /** The second pass reads the condition that the first has stored, as the allocator does. */
+  @ParameterizedTest
+  @CsvSource({
+    // stored reason, announced in the first pass, granted
+    ",                  true,  false",
+    ",                  false, false",
+    "PoolNotAllowed,    false, false",
+    "NotEnabled,        true,  false",
+    "InvalidAnnotation, true,  false",
+    "PathVerified,      true,  true",
+    "PathVerified,      false, true",
+    "Verifying,         true,  true",
+    "PathNotVerified,   true,  true",
+    "NodeUnsupported,   true,  true"
+  })
+  void virtualMac_withoutAllowedPools_isOnlyKept(
+      @Nullable String stored, boolean announced, boolean granted) {
+    var settings = new SpreadSettings(true, Set.of(), Set.of(), Duration.ZERO);
+    ServiceKey key = add(1, "true");
+    if (stored != null) {
+      boolean holds = stored.equals("PathVerified");
+      store(key, new ServiceCondition(ServiceCondition.VIRTUAL_MAC, holds, stored, ""));
+    }
+    var all = List.copyOf(planned);
+    planned.removeIf(unused -> !announced);
+    store(
+        key,
+        Objects.requireNonNull(new VirtualMacRequests(input(), settings).conditions().get(key)));
+    planned.clear();
+    planned.addAll(all);
+
+    var requests = new VirtualMacRequests(input(), settings);
+
+    assertThat(requests.addresses()).hasSize(granted ? 1 : 0);
+    assertThat(requests.conditions().get(key))
+        .extracting("reason")
+        .isEqualTo(granted ? "Verifying" : "PoolNotAllowed");
+  }
+
+  private void store(ServiceKey key, ServiceCondition condition) {
+    services.computeIfPresent(
+        key,
+        (unused, service) ->
+            ServiceBuilder.from(service).conditions(Map.of(condition.type(), condition)).build());
   }
 }

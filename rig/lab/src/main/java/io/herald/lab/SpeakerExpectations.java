@@ -185,7 +185,7 @@ public class SpeakerExpectations {
         waitTimeout,
         () ->
             nodes.stream()
-                .map(node -> get(node, "/metrics"))
+                .map(node -> ask(node, "/metrics"))
                 .filter(metrics -> metrics.lines().anyMatch(line::equals))
                 .findAny());
   }

@@ -342,6 +342,17 @@ public final class RealCluster implements Rig, AutoCloseable {
     skipUpdateTrials();
   }
 
+  /** Allows virtual MAC addresses in the pool {@code lan}, and restarts all speakers at once. */
+  public void allowVirtualMacs() {
+    for (var command :
+        List.of(
+            "set env daemonset/speaker HERALD_VIRTUAL_MACS_POOLS=lan",
+            "delete pods -l app.kubernetes.io/name=herald --timeout=300s",
+            "rollout status daemonset/speaker --timeout=300s")) {
+      kubectl(("-n herald-system " + command).split(" ")).orThrow("kubectl " + command);
+    }
+  }
+
   /** Makes new speakers ready without their trial, which adds 40 s to an update for each node. */
   public void skipUpdateTrials() {
     var settings =

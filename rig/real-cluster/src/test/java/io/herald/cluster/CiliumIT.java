@@ -285,6 +285,7 @@ class CiliumIT {
     void virtualMacAddress_movesWithItsAddress() {
       herald.uninstall();
       terminal.succeed("bin/install --spread");
+      herald.cluster().allowVirtualMacs();
       herald.clean();
       serve();
       settle();

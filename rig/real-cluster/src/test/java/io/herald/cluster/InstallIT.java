@@ -262,11 +262,7 @@ class InstallIT {
     }
     assertThat(fail(64, "bin/install 192.168.1.220-192.168.1.210")).contains("spec.addresses");
     assertThat(succeed("bin/install --check --spread"))
-        .contains(
-            "no problems found",
-            "not checked: kube-proxy's mode",
-            "port security",
-            "HERALD_VIRTUAL_MACS_POOLS");
+        .contains("no problems found", "not checked: kube-proxy's mode");
     assertThat(kubectl("get namespaces,crds -o name")).doesNotContain("herald", "metallb");
   }
 
@@ -287,7 +283,7 @@ class InstallIT {
           "Cilium's API",
           () ->
               Optional.of(kubectl("api-resources -o name")).filter(all -> all.contains("cilium")));
-      assertThat(succeed("bin/install --check")).doesNotContain("Cilium", "port security");
+      assertThat(succeed("bin/install --check")).doesNotContain("Cilium");
 
       kubectl(
           "create -f-",

@@ -1,12 +1,16 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.herald.lab.Checkout;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Pages;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.testing.TestProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -139,6 +143,110 @@ class SecurityIT {
                 "http://" + address + ":8558/cluster/members");
 
     assertThat(answer.output()).contains("\"members\"");
+  }
+
+  @Test
+  void namesOfTenants_reachOnlyAPrometheusWithTheMonitorsToken(@TempDir Path folder)
+      throws IOException {
+    herald.pool("192.168.1.230/32");
+    herald.web("shop", 1);
+    var address = herald.awaitAddress("shop");
+    var announcer = herald.awaitAnnouncer(address);
+    assertThat(SpeakerExpectations.ask(announcer, "/metrics")).contains("default/shop");
+    for (var node : herald.cluster().nodes()) {
+      var own = node.host().addresses().ipv4();
+      assertThat(
+              List.of("/metrics", "/ready", "/alive", "/herald/cluster", "/bootstrap/seed-nodes"))
+          .allSatisfy(
+              path ->
+                  assertThat(page(own, path))
+                      .isNotBlank()
+                      .doesNotContain("shop", "default/", "\"default\"", "\"lan\"", address));
+      assertThat(
+              List.of(
+                  "/state",
+                  "/herald/bgp",
+                  "/herald/decision",
+                  "/herald/ui/",
+                  "/cluster/members",
+                  "/cluster/shards/announcer"))
+          .allSatisfy(path -> assertThat(page(own, path)).isEmpty());
+    }
+    var terminal = new Terminal(herald.cluster(), folder);
+    var doctor = Checkout.file("bin/kubectl-herald").toAbsolutePath() + " doctor";
+
+    try (var prometheus =
+        Prometheus.start(herald.cluster(), folder, Optional.of(monitorsToken()))) {
+      awaitAlert(prometheus, "MetalLBAddressPoolExhausted");
+      var exported =
+          herald.cluster().nodes().stream()
+              .flatMap(node -> SpeakerExpectations.ask(node, "/metrics").lines())
+              .filter(line -> !line.startsWith("#"))
+              .map(line -> line.replaceFirst("[{ ].*", ""))
+              .toList();
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(prometheus.values("__name__", "{job='herald'}"))
+                      .containsAll(exported));
+      assertThat(terminal.run(doctor).output()).doesNotContain("ScrapedWithoutToken");
+    }
+    try (var prometheus = Prometheus.start(herald.cluster(), folder, Optional.empty())) {
+      awaitAlert(prometheus, "HeraldScrapedWithoutToken");
+      assertThat(prometheus.values("pool", "{job='herald'}")).isEmpty();
+      assertThat(terminal.run(doctor).output()).containsOnlyOnce("[ScrapedWithoutToken]");
+    } finally {
+      // The speakers would report the problem to the next tests.
+      herald.replaceSpeakers();
+    }
+  }
+
+  /** Reads the token as the Prometheus operator does for the PodMonitor of the manifests. */
+  private String monitorsToken() throws IOException {
+    var credentials =
+        Json.read(Files.readString(Checkout.file("manifests/monitoring/pod-monitor.yaml")))
+            .at("/spec/podMetricsEndpoints/0/authorization/credentials");
+    return herald.kubectl(
+        "-n herald-system get secret %s -o go-template={{.data.%s|base64decode}}"
+            .formatted(Json.text(credentials, "name"), Json.text(credentials, "key")));
+  }
+
+  /** Waits until an alert is pending or fires. */
+  private static void awaitAlert(Prometheus prometheus, String alert) {
+    TestCluster.poll(
+        "the alert " + alert,
+        () -> prometheus.values("alertname", "ALERTS").stream().filter(alert::equals).findAny());
+  }
+
+  @Test
+  void virtualMacAddress_onceNoPoolAllowsIt_isKeptButNotGranted() {
+    herald.useSpreadOverlay();
+    herald.awaitSpeakers();
+    herald.pool("192.168.1.230-192.168.1.239");
+    herald.web("early", 1);
+    herald.kubectl("annotate service early herald.io/virtual-mac=true");
+    awaitVirtualMacReason("early", "PathVerified");
+
+    herald.applyManifests("target/manifests/overlays/spread");
+    herald.replaceSpeakers();
+    herald.service("late", "early");
+    herald.kubectl("annotate service late herald.io/virtual-mac=true");
+
+    awaitVirtualMacReason("late", "PoolNotAllowed");
+    awaitVirtualMacReason("early", "PathVerified");
+    var address = herald.awaitAddress("early");
+    var mac = VirtualMacUse.macOf(IpAddress.parse(address)).toString();
+    var client = herald.cluster().clientHost().namespace();
+    client.ip("neigh flush dev eth0");
+    herald.awaitPage(address);
+    assertThat(client.run("ip", "neigh", "show", address).output()).contains(mac);
+  }
+
+  private void awaitVirtualMacReason(String service, String reason) {
+    var query = " -o jsonpath={.status.conditions[?(@.type=='VirtualMAC')].reason}";
+    TestCluster.poll(
+        "the reason " + reason + " of " + service,
+        () -> Optional.of(herald.kubectl("get service " + service + query)).filter(reason::equals));
   }
 
   private String page(String address, String path) {

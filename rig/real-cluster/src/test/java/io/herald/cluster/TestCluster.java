@@ -385,9 +385,12 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Installs the overlay {@code spread}, unless the previous test has left it installed. */
+  /**
+   * Installs the overlay {@code spread} and allows virtual MAC addresses in the pool {@code lan},
+   * unless the previous test has left it that way.
+   */
   void useSpreadOverlay() {
-    if (!kubectl("apply -k target/manifests/overlays/spread")
+    if (!kubectl("apply -k rig/real-cluster/src/test/resources/spread")
         .contains("daemonset.apps/speaker unchanged")) {
       deleteSpeakers();
     }

@@ -10,16 +10,21 @@ import akka.http.javadsl.server.Route;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Authorizes HTTP requests for a speaker's state, its status page and Akka's cluster routes. Health
- * checks and metrics are open to all. A request needs the token derived from the speakers' key, or
- * must come through the loopback interface. The node's other addresses are not trusted, because in
- * most clusters a pod's requests come from the address of its node. If the speakers have no key,
- * every request is allowed.
+ * Authorizes HTTP requests for a speaker's state, its status page, Akka's cluster routes and the
+ * metrics that are not public. A request needs the token derived from the speakers' key, or must
+ * come through the loopback interface. The node's other addresses are not trusted, because in most
+ * clusters a pod's requests come from the address of its node. If the speakers have no key, every
+ * request is allowed.
  */
 public final class Access extends AllDirectives {
+  /** The header in which Prometheus sends the token, after the word {@code Bearer}. */
+  static final String AUTHORIZATION = "Authorization";
+
   private static final String FORBIDDEN_MESSAGE =
       "This page needs a token: use kubectl herald, or send the output of \"kubectl herald token\" in"
           + " the header Herald-Token. On the node itself, use 127.0.0.1. See docs/security.md\n";
@@ -37,15 +42,30 @@ public final class Access extends AllDirectives {
   }
 
   boolean isAllowed(HttpRequest request) {
-    if (!keys.areUsed()) {
-      return true;
-    }
-    String token = request.getHeader(SpeakerKey.TOKEN_HEADER).map(HttpHeader::value).orElse("");
-    return request
+    return isAllowed(request, keys::accepted);
+  }
+
+  boolean mayReadAllMetrics(HttpRequest request) {
+    return isAllowed(request, keys::acceptedForMetrics);
+  }
+
+  private boolean isAllowed(HttpRequest request, Supplier<List<SpeakerKey>> accepted) {
+    return !keys.areUsed()
+        || request
             .getAttribute(AttributeKeys.remoteAddress)
             .flatMap(RemoteAddress::getAddress)
             .filter(InetAddress::isLoopbackAddress)
             .isPresent()
-        || (!token.isEmpty() && keys.accepted().stream().anyMatch(key -> key.isToken(token)));
+        || token(request)
+            .filter(token -> accepted.get().stream().anyMatch(key -> key.isToken(token)))
+            .isPresent();
+  }
+
+  private static Optional<String> token(HttpRequest request) {
+    return request
+        .getHeader(SpeakerKey.TOKEN_HEADER)
+        .or(() -> request.getHeader(AUTHORIZATION))
+        .map(HttpHeader::value)
+        .map(value -> value.replaceFirst("(?i)^Bearer ", ""));
   }
 }

@@ -2,12 +2,10 @@ package io.herald.speaker.http;
 
 import akka.actor.ExtendedActorSystem;
 import akka.http.javadsl.model.AttributeKeys;
-import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpCharsets;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpHeader;
-import akka.http.javadsl.model.MediaTypes;
+import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
@@ -29,7 +27,6 @@ import io.herald.model.json.Records;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.StateSection;
 import io.herald.runtime.threads.Threads;
-import io.herald.speaker.metrics.Exposition;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Collections;
 import java.util.List;
@@ -45,7 +42,8 @@ import java.util.function.Supplier;
  * because {@code herald-akka.conf} names it.
  *
  * <ul>
- *   <li>{@code /metrics}: the metrics in Prometheus text format
+ *   <li>{@code /metrics}: the metrics in Prometheus text format; without the token, only the public
+ *       ones
  *   <li>{@code /state}: everything that this speaker knows, as JSON
  *   <li>{@code /herald/bgp}: the node's BGP sessions and routes
  *   <li>{@code /herald/decision}: the reasons for the allocator's last decisions, for commands such
@@ -54,9 +52,6 @@ import java.util.function.Supplier;
  * </ul>
  */
 public final class HeraldRoutes extends AllDirectives implements ManagementRouteProvider {
-  private static final ContentType METRICS =
-      MediaTypes.TEXT_PLAIN.toContentType(HttpCharsets.UTF_8);
-
   /**
    * The readiness conditions that hold once this speaker has published its report and received the
    * plan. It has then finished joining, and the next speaker in the join queue may start to join.
@@ -76,6 +71,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
   private final ClusterView cluster;
   private final SpeakerKeys keys;
   private final Access access;
+  private final TokenlessScrapes tokenless = new TokenlessScrapes(System::nanoTime);
 
   public HeraldRoutes(ExtendedActorSystem system) {
     var setup = RoutesSetup.of(system);
@@ -85,12 +81,13 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
     this.queue = setup.queue();
     this.keys = setup.keys();
     this.access = new Access(keys);
+    state.problems("scrapes", tokenless::problems);
   }
 
   @Override
   public Route routes(ManagementRouteProviderSettings settings) {
     return concat(
-        metrics(metrics),
+        new MetricsRoute(metrics, this::getsAllMetrics).route(),
         path("state", () -> get(() -> access.guarded(this::state))),
         pathPrefix(
             "herald",
@@ -108,19 +105,12 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
                     path("bgp", () -> get(() -> access.guarded(() -> render(this::bgp)))))));
   }
 
-  /**
-   * Returns the route for {@code /metrics} alone, which the management port and the metrics port
-   * both serve. Any host can request it without a token. To limit the CPU cost, one thread renders
-   * the page, and waiting requests share the result.
-   */
-  static Route metrics(PrometheusRegistry metrics) {
-    var page =
-        new SharedRendering<>(
-            () -> HttpEntities.create(METRICS, Exposition.scrape(metrics)),
-            Threads.pool("herald-metrics", 1, 1));
-    return Directives.path(
-        "metrics",
-        () -> Directives.get(() -> Directives.onSuccess(page.get(), Directives::complete)));
+  private boolean getsAllMetrics(HttpRequest request) {
+    boolean allowed = access.mayReadAllMetrics(request);
+    if (!allowed) {
+      tokenless.record(request);
+    }
+    return allowed;
   }
 
   private static Route render(Supplier<Route> page) {

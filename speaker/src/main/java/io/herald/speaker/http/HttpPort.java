@@ -62,7 +62,12 @@ final class HttpPort {
 
   /** The headers that Herald's routes read. */
   private static final Set<String> HEADERS =
-      Set.of("Host", SpeakerKey.TOKEN_HEADER, SummaryClient.NONCE);
+      Set.of(
+          "Host",
+          SpeakerKey.TOKEN_HEADER,
+          Access.AUTHORIZATION,
+          TokenlessScrapes.HEADER,
+          SummaryClient.NONCE);
 
   /** The kernel's send buffer for a connection, which counts toward the container's memory. */
   private static final int SEND_BUFFER_BYTES = 64 << 10;

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The port that serves only {@code /metrics}, so that scrapers that were set up for MetalLB keep
- * working.
+ * The optional port that serves only {@code /metrics}, to anyone and in full. It is for scrapers
+ * that cannot send the token, such as those that were set up for MetalLB.
  */
 public final class MetricsPort {
   private MetricsPort() {}
@@ -29,7 +29,7 @@ public final class MetricsPort {
         Optional.of(settings.metrics().tlsFolder())
             .filter(folder -> !folder.isEmpty())
             .map(folder -> new ServerCertificate(Path.of(folder))::engine);
-    new HttpPort(system, HeraldRoutes.metrics(metrics), tls)
+    new HttpPort(system, new MetricsRoute(metrics, request -> true).route(), tls)
         .listen(settings.network().bindHost(), port)
         .toCompletableFuture()
         .join();

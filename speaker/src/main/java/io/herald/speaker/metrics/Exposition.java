@@ -1,7 +1,7 @@
 package io.herald.speaker.metrics;
 
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,10 +32,10 @@ public final class Exposition {
   private Exposition() {}
 
   /** Returns the metrics in Prometheus text format 0.0.4, encoded as UTF-8. */
-  public static byte[] scrape(PrometheusRegistry registry) {
+  public static byte[] text(MetricSnapshots metrics) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(16384);
     try {
-      PrometheusTextFormatWriter.create().write(out, registry.scrape());
+      PrometheusTextFormatWriter.create().write(out, metrics);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

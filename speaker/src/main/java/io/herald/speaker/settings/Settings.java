@@ -149,7 +149,7 @@ public record Settings(
   /**
    * The settings for virtual MAC addresses, which apply only if spreading is enabled.
    *
-   * @param pools the pools whose addresses may have a virtual MAC address; empty for all
+   * @param pools the pools whose addresses may get a virtual MAC address; "*" for all
    */
   public record VirtualMacs(boolean enabled, List<String> pools) {}
 

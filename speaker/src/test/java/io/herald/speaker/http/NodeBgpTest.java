@@ -114,7 +114,7 @@ class NodeBgpTest {
     router.sessions(List.of(session(true, "Established")));
     PrometheusRegistry registry = new PrometheusRegistry();
     BgpMetrics.register(new Registrar(registry), bgp);
-    assertThat(new String(Exposition.scrape(registry), StandardCharsets.UTF_8))
+    assertThat(new String(Exposition.text(registry.scrape()), StandardCharsets.UTF_8))
         .contains("metallb_bgp_session_up{peer=\"[fd00::1]:1179\",vrf=\"\"} 1")
         .contains("metallb_bfd_session_up{peer=\"fd00::1\",vrf=\"\"} 1")
         .contains("metallb_bgp_announced_prefixes_total{peer=\"[fd00::1]:1179\",vrf=\"\"} 1");

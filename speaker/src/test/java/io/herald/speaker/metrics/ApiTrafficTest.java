@@ -155,7 +155,7 @@ class ApiTrafficTest {
   }
 
   private Scrape scrape() {
-    return Scrape.of(new String(Exposition.scrape(registry), StandardCharsets.UTF_8));
+    return Scrape.of(new String(Exposition.text(registry.scrape()), StandardCharsets.UTF_8));
   }
 
   private static ConfigurationProblem problem(String message) {

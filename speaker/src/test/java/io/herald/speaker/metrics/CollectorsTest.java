@@ -63,7 +63,7 @@ class CollectorsTest {
   private final Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
 
   private Scrape scrape() {
-    return Scrape.of(new String(Exposition.scrape(registry), StandardCharsets.UTF_8));
+    return Scrape.of(new String(Exposition.text(registry.scrape()), StandardCharsets.UTF_8));
   }
 
   @Test

@@ -14,6 +14,9 @@ public final class MetricsReference {
       Every speaker serves `/metrics` on port 8558; see [Scraping](operating.md#scraping). A series disappears with
       its Service, address, pool or interface.
 
+      The public metrics need no [token](security.md#read-only-access). They are those that have none of these labels:
+      %s.
+
       Metrics that start with `metallb_` have MetalLB's names and labels. Dashboards that use other MetalLB
       metrics, such as `metallb_bgp_updates_total` or `frrk8s_*`, need changes.
       """;
@@ -22,7 +25,14 @@ public final class MetricsReference {
 
   /** The page, in Markdown, ending with a line break. */
   public static String markdown() {
-    StringBuilder page = new StringBuilder(INTRODUCTION);
+    String withheld =
+        Catalogue.metrics()
+            .flatMap(metric -> metric.labels().stream())
+            .filter(label -> !PublicMetrics.LABELS.contains(label))
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining("`, `", "`", "`"));
+    StringBuilder page = new StringBuilder(INTRODUCTION.formatted(withheld));
     for (Catalogue.Group group : Catalogue.GROUPS) {
       page.append("\n## ").append(group.title()).append("\n\n").append(group.where());
       page.append("\n\n| Name | Type | Labels | Description |\n|---|---|---|---|\n");

@@ -50,7 +50,7 @@ class ProblemMetricsTest {
 
   private List<String> series(Metric metric) {
     return List.copyOf(
-        Scrape.of(new String(Exposition.scrape(registry), StandardCharsets.UTF_8))
+        Scrape.of(new String(Exposition.text(registry.scrape()), StandardCharsets.UTF_8))
             .of(metric)
             .keySet());
   }

@@ -34,6 +34,7 @@ class SpreadMetricsTest {
   }
 
   private Map<String, Double> scrape() {
-    return Scrape.of(new String(Exposition.scrape(registry), StandardCharsets.UTF_8)).series();
+    return Scrape.of(new String(Exposition.text(registry.scrape()), StandardCharsets.UTF_8))
+        .series();
   }
 }

@@ -2,6 +2,8 @@ package io.herald.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.bootstrap.keys.Keyring;
+import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.lab.Lab;
 import io.herald.lab.node.Node;
 import java.io.IOException;
@@ -14,6 +16,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -110,13 +114,17 @@ final class HostileClient implements AutoCloseable {
         });
   }
 
-  /** Requests {@code /metrics}, closes the sending side, and never reads the responses. */
+  /**
+   * Requests {@code /metrics} with the token, which makes the page large. It then closes the
+   * sending side, and never reads the responses.
+   */
   void requestMetricsWithoutReading(int port, int count) {
+    String token = SpeakerKey.TOKEN_HEADER + ": " + token() + "\r\n";
     onClient(
         () -> {
           for (int i = 0; i < count; i++) {
             Socket socket = connect(port);
-            send(socket, request("/metrics", "") + "\r\n");
+            send(socket, request("/metrics", token) + "\r\n");
             socket.shutdownOutput();
             Thread.sleep(Duration.ofMillis(10).toMillis());
           }
@@ -188,6 +196,21 @@ final class HostileClient implements AutoCloseable {
       received.append((char) next);
     }
     return received.toString();
+  }
+
+  private String token() {
+    var secret = lab.api().get("v1", "Secret", "herald-system", "herald-speakers").orElseThrow();
+    var files = new HashMap<String, byte[]>();
+    secret
+        .path("data")
+        .properties()
+        .forEach(
+            file -> files.put(file.getKey(), Base64.getDecoder().decode(file.getValue().asText())));
+    try {
+      return Keyring.read(files).newest().token();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private String request(String path, String headers) {

@@ -64,7 +64,8 @@ class ServedRulesIT {
         Cluster.start(
             LabOptions.defaults()
                 .withNodes(3)
-                .withSpeakerEnvironment(Map.of("HERALD_SPREAD_ENABLED", "true")));
+                .withSpeakerEnvironment(
+                    Map.of("HERALD_SPREAD_ENABLED", "true", "HERALD_VIRTUAL_MACS_POOLS", "lan")));
     lab = cluster.lab();
     client = lab.clientHost().namespace();
     clients = new RoutedClients(lab);

@@ -199,6 +199,9 @@ final class AlertsTest {
             .updateWaits("n2", minute -> minute <= 6)
             .fires(0),
         running("errors stop after three minutes").with(ERRORS, "0 10 20 30x27").fires(0),
+        running("a single scrape lacks the token")
+            .problem("ScrapedWithoutToken", "warning", minute -> minute <= 5)
+            .fires(0),
         running("the permission to mark pods exists").with(PERMISSION, "0x" + MINUTES).fires(0),
         running("the permission is denied once, and then unknown")
             .with(PERMISSION, during(minute -> minute <= 3))
@@ -232,6 +235,9 @@ final class AlertsTest {
         running("the permission to mark pods is deleted, and granted again")
             .with(PERMISSION, "0x4 1x9 0x15")
             .firesOnly(10, 14, "HeraldCannotMarkPods"),
+        running("Prometheus sends no token")
+            .problem("ScrapedWithoutToken", "warning", minute -> true)
+            .fires(15, "HeraldScrapedWithoutToken"),
         running("a node is down")
             .missing("n2", "node", minute -> true)
             .problem("NodeDown", "error", minute -> true)

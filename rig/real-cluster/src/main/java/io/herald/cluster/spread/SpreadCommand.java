@@ -113,6 +113,7 @@ public final class SpreadCommand implements Callable<Integer> {
                     3, mode, bgp ? List.of(image, BgpCase.FRR_IMAGE) : List.of(image), ""));
         var api = ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig()))) {
       bench.install(cluster, bgp ? "overlays/bgp-spread" : "overlays/spread");
+      cluster.allowVirtualMacs();
       var workload = new Workload(cluster, api);
       workload.create(Target.ON_LAN);
       runAll(workload, new FarClients(cluster));

@@ -31,6 +31,7 @@ record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluste
     var clocks = WrongClocks.in(Files.createTempDirectory("herald-clocks"));
     var environment = new HashMap<>(clocks.environment());
     environment.put("HERALD_SPREAD_ENABLED", "true");
+    environment.put("HERALD_VIRTUAL_MACS_POOLS", "lan");
     var options =
         LabOptions.defaults()
             .withNodes(nodes)

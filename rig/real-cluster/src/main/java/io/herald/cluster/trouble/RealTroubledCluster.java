@@ -46,6 +46,7 @@ record RealTroubledCluster(
                 .withClusterNetwork(clusterNetwork));
     try {
       var image = install(cluster, "overlays/spread", images.get(0));
+      cluster.allowVirtualMacs();
       return new RealTroubledCluster(cluster, image, giveClocks(cluster), true);
     } catch (RuntimeException e) {
       cluster.close();

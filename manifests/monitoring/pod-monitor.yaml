@@ -1,0 +1,22 @@
+# Makes the Prometheus operator scrape the speakers with their token. Apply it in Herald's namespace, and add the labels by
+# which your Prometheus selects its PodMonitors.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: herald-speaker
+  labels:
+    app.kubernetes.io/name: herald
+    app.kubernetes.io/component: speaker
+spec:
+  jobLabel: app.kubernetes.io/name
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: herald
+      app.kubernetes.io/component: speaker
+  podMetricsEndpoints:
+    - port: management
+      path: /metrics
+      authorization:
+        credentials:
+          name: herald-token
+          key: token
