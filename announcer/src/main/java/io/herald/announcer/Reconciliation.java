@@ -231,13 +231,18 @@ final class Reconciliation {
     if (!situation.betterCandidates().isEmpty()) {
       return ProbePlan.LAST_RESORT;
     }
-    if (tracker.ownerMayLive(address) || tracker.mayBeWithLaterOwner(address)) {
+    if (tracker.mayBeWithLaterOwner(address)) {
       return ProbePlan.RECHECK;
+    }
+    if (tracker.ownerMayLive(address)) {
+      return ProbePlan.RECHECK.with(ProbePlan.Economy.SHARED);
     }
     // Probe twice if this node owns the address but knows of no earlier announcement of it. That is
     // not urgent, and a process that has just started may read a reply late. Probe only once in a
     // takeover, because clients are waiting.
-    return situation.isOwnedWithoutHistory() ? ProbePlan.FIRST_CLAIM : ProbePlan.TAKEOVER;
+    return situation.isOwnedWithoutHistory()
+        ? ProbePlan.FIRST_CLAIM
+        : ProbePlan.TAKEOVER.with(ProbePlan.Economy.SHARED);
   }
 
   /**

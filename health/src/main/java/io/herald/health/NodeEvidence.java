@@ -115,6 +115,14 @@ public sealed interface NodeEvidence {
     }
   }
 
+  /** The proof that the network drops the replies that stand-ins send on behalf of a node. */
+  record StandInRepliesDropped(String node) implements NodeEvidence {
+    @Override
+    public void addTo(NodeStates nodes) {
+      nodes.standInRepliesDropped(node);
+    }
+  }
+
   /**
    * Evidence that a node works although this speaker has never received its heartbeats: another
    * speaker has said so, or the node's kubelet accepts connections.

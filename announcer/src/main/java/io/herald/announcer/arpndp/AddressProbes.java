@@ -9,6 +9,7 @@ import io.herald.packets.frame.NeighborSolicitation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * process wakes up late from the wait for replies, it waits once more, because it may not have read
  * a reply yet.
  *
+ * <p>In a takeover, the ARP probes for the owner's first address serve for its other addresses,
+ * which wait just as long but send nothing. If any host replies, each address is probed by itself.
+ *
  * <p>Only {@link #isProbing} is thread-safe. The caller supplies the time, as a value of {@link
  * System#nanoTime}.
  */
@@ -58,6 +62,9 @@ public final class AddressProbes {
    */
   private static final long MAX_LATENESS_NANOS = Duration.ofMillis(2).toNanos();
 
+  /** How long after its first probe an address's probes can still serve for other addresses. */
+  private static final long SHARE_NANOS = Duration.ofMillis(100).toNanos();
+
   /** The state of the probing for one address until its result is known. */
   private static final class Running {
     final IpAddress address;
@@ -65,6 +72,7 @@ public final class AddressProbes {
     final ProbePlan plan;
     final CompletableFuture<ProbeResult> result;
     final Set<MacAddress> unicastTo = new HashSet<>(2);
+    final Map<FramePort, ArpBudget> budgets = new LinkedHashMap<>();
     final long start;
     int sent;
     long due;
@@ -80,6 +88,14 @@ public final class AddressProbes {
      * was none. It becomes the result unless a more conclusive frame arrives.
      */
     ProbeResult.@Nullable Held answered;
+
+    /** The probe whose frames serve for this one too, or null if this one sends its own. */
+    @Nullable Running leader;
+
+    final List<Running> followers = new ArrayList<>();
+
+    /** False once a host has replied to the leader's frames, so that this probe needs its own. */
+    boolean mayShare = true;
 
     Running(
         IpAddress address,
@@ -102,6 +118,12 @@ public final class AddressProbes {
 
   private record Ended(Running probe, ProbeResult result) {}
 
+  /** What probes must have in common for the frames of one to serve for the others. */
+  private record Question(
+      List<? extends FramePort> ports, ProbePlan plan, Set<MacAddress> recentSpeakers) {}
+
+  private record Asked(Running probe, long at) {}
+
   private record Found(ProbeResult.Held speaker, long at) {}
 
   private final Map<IpAddress, List<Running>> running = new ConcurrentHashMap<>();
@@ -111,6 +133,9 @@ public final class AddressProbes {
    * For each address, the speaker that its most recent probe found to be using it, oldest first.
    */
   private final Map<IpAddress, Found> recentSpeakers = new LinkedHashMap<>();
+
+  /** The probes of the last {@link #SHARE_NANOS} that can serve for others. */
+  private final Map<Question, Asked> leaders = new HashMap<>();
 
   private @Nullable Long lastSpeakerFrameAt;
 
@@ -138,6 +163,8 @@ public final class AddressProbes {
       return;
     }
     Running probe = new Running(address, ports, plan, result, now);
+    ports.forEach(port -> probe.budgets.put(port, ceiling.budget(address, port, now)));
+    probe.budgets.forEach((port, budget) -> budget.probeStarted(new ArpBudget.Use(address, port)));
     running.merge(address, List.of(probe), AddressProbes::concat);
     forgetBefore(now - RECENT_NANOS);
     Found last = recentSpeakers.get(address);
@@ -167,7 +194,7 @@ public final class AddressProbes {
     for (FramePort port : probe.ports) {
       if (port.name().equals(speaker.link()) && probe.unicastTo.add(speaker.mac())) {
         frames(probe, port).forEach(frame -> port.send(frame.to(speaker.mac()).encode()));
-        ceiling.sent(1, now);
+        count(probe, port, 1, now);
         probe.due = now + probe.plan.lastWait().toNanos();
       }
     }
@@ -188,6 +215,7 @@ public final class AddressProbes {
       }
       if (held.speaker() && held.evidence() == HolderEvidence.ANSWER) {
         probe.answered = held;
+        release(probe, now);
         probeByUnicast(probe, held, now);
       } else {
         end(new Ended(probe, held), now);
@@ -211,7 +239,8 @@ public final class AddressProbes {
       }
     }
     finished.forEach(ended -> end(ended, now));
-    return next;
+    // The end of a probe can make those that have waited for it due.
+    return finished.isEmpty() || running.isEmpty() ? next : now;
   }
 
   /**
@@ -228,6 +257,11 @@ public final class AddressProbes {
       return Optional.empty();
     }
     if (probe.sent == probe.plan.probes()) {
+      Running leader = probe.leader;
+      if (leader != null && !leader.result.isDone()) {
+        probe.due = Math.max(now, leader.due);
+        return Optional.empty();
+      }
       if (now - probe.due > MAX_LATENESS_NANOS && !probe.waitedAgain) {
         // Wait once more, because this thread woke up late. The capture thread may have been
         // delayed too, so a reply that arrived in time may still be in the kernel's buffer.
@@ -238,20 +272,83 @@ public final class AddressProbes {
       return Optional.of(
           probe.answered == null ? new ProbeResult.Free(probe.address) : probe.answered);
     }
-    int packets = probe.ports.size() * (1 + probe.plan.unicastTo().size());
-    if (ceiling.firstAt(now, packets) > now) {
-      probe.due = ceiling.firstAt(now, packets);
+    return probe.sent == 0 && follow(probe, now) ? Optional.empty() : sendNext(probe, now);
+  }
+
+  /**
+   * Lets the frames of another probe serve for this one, and returns whether there is such a probe.
+   * If there is none, this probe's frames can serve for later ones.
+   */
+  private boolean follow(Running probe, long now) {
+    if (probe.plan.economy() != ProbePlan.Economy.SHARED
+        || probe.plan.unicastTo().isEmpty()
+        || !probe.address.isIpv4()
+        || !probe.mayShare
+        || probe.answered != null) {
+      return false;
+    }
+    leaders.values().removeIf(asked -> now - asked.at() > SHARE_NANOS);
+    Question question = new Question(probe.ports, probe.plan, Set.copyOf(probe.unicastTo));
+    Running leader = leaders.computeIfAbsent(question, unused -> new Asked(probe, now)).probe();
+    if (leader == probe || !leader.mayShare) {
+      return false;
+    }
+    leader.followers.add(probe);
+    probe.leader = leader;
+    probe.sent = probe.plan.probes();
+    probe.due = now + probe.plan.duration().toNanos();
+    return true;
+  }
+
+  /** Makes the probes that rely on the frames of {@code leader} send their own. */
+  private static void release(Running leader, long now) {
+    leader.mayShare = false;
+    for (Running follower : leader.followers) {
+      follower.leader = null;
+      follower.mayShare = false;
+      follower.sent = 0;
+      follower.due = now;
+    }
+    leader.followers.clear();
+  }
+
+  /** Sends the next frames of a probe, if the rate limits allow. Returns a result on failure. */
+  private Optional<ProbeResult> sendNext(Running probe, long now) {
+    int perPort = 1 + probe.plan.unicastTo().size();
+    boolean unhurried = probe.plan.economy() == ProbePlan.Economy.UNHURRIED;
+    long allowedAt = ceiling.firstAt(now, probe.ports.size() * perPort);
+    for (ArpBudget budget : probe.budgets.values()) {
+      if (unhurried && probe.sent == 0 && !budget.allowsProbe(now)) {
+        allowedAt = Math.max(allowedAt, budget.nextChange(now));
+      }
+    }
+    if (allowedAt > now) {
+      probe.due = allowedAt;
       return Optional.empty();
     }
-    long taken = probe.ports.stream().filter(port -> ask(probe, port)).count();
-    ceiling.sent(packets, now);
-    if (taken == 0) {
+    boolean taken = false;
+    for (var on : probe.budgets.entrySet()) {
+      if (unhurried && probe.sent > 0 && on.getValue().room(now) < perPort) {
+        taken = true;
+      } else {
+        taken |= ask(probe, on.getKey());
+        count(probe, on.getKey(), perPort, now);
+      }
+    }
+    if (!taken) {
       return Optional.of(
           new ProbeResult.NotProbed(probe.address, "no interface could send the probe"));
     }
     probe.sent++;
-    probe.due = now + (probe.sent == probe.plan.probes() ? wait : probe.plan.interval().toNanos());
+    Duration pause =
+        probe.sent == probe.plan.probes() ? probe.plan.lastWait() : probe.plan.interval();
+    probe.due = now + pause.toNanos();
     return Optional.empty();
+  }
+
+  private void count(Running probe, FramePort port, int packets, long now) {
+    ceiling.sent(packets, now);
+    ceiling.budget(probe.address, port, now).sent(packets, now);
   }
 
   private static boolean ask(Running probe, FramePort port) {
@@ -285,6 +382,12 @@ public final class AddressProbes {
 
   private void end(Ended ended, long now) {
     IpAddress address = ended.probe.address;
+    boolean free = ended.result instanceof ProbeResult.Free;
+    ended.probe.budgets.forEach(
+        (port, budget) -> budget.probeEnded(new ArpBudget.Use(address, port), free, now));
+    if (!free) {
+      release(ended.probe, now);
+    }
     recentSpeakers.remove(address);
     if (ended.result instanceof ProbeResult.Held held && held.speaker()) {
       recentSpeakers.put(address, new Found(held, now));

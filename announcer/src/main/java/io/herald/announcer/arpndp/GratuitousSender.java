@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * announcement periodically, which is called a refresh.
  *
  * <p>The sender handles thousands of addresses at once. The first frame of every address is sent
- * before any repeat, and as fast as the kernel accepts it unless a packet rate limit is configured.
+ * before any repeat, and as fast as the kernel accepts it unless {@link PacketCeiling} delays it.
  * Repeats are rate-limited, and a repeat is skipped if the following one is already due. The more
  * addresses are being announced at once, the fewer clients of each get a unicast request.
  *
@@ -58,6 +59,7 @@ public final class GratuitousSender {
   private static final class Series {
     final WireEntry entry;
     final FramePort port;
+    final ArpBudget arpBudget;
     final List<AnnouncementSchedule.Step> steps;
     final long start;
     int step;
@@ -65,8 +67,9 @@ public final class GratuitousSender {
     boolean cancelled;
     @Nullable List<ClientCache.Client> unconfirmed;
 
-    Series(WireEntry entry, FramePort port, long now) {
+    Series(WireEntry entry, FramePort port, ArpBudget arpBudget, long now) {
       this.entry = entry;
+      this.arpBudget = arpBudget;
       this.port = port;
       this.steps = AnnouncementSchedule.steps(entry.address.family());
       this.start = now;
@@ -76,12 +79,24 @@ public final class GratuitousSender {
     boolean isRefreshing() {
       return step >= steps.size();
     }
+
+    /** Returns the number of frames that the next step needs, with a request to one client. */
+    int neededFrames() {
+      if (isRefreshing()) {
+        return 2;
+      }
+      AnnouncementSchedule.Step next = steps.get(step);
+      boolean asks = next.clients() && unconfirmed != null && !unconfirmed.isEmpty();
+      return (next.gratuitous() ? 1 : 0) + (next.reply() ? 1 : 0) + (asks ? 1 : 0);
+    }
   }
 
   private final Map<Key, Series> series = new HashMap<>();
   private final Deque<Series> firstAnnouncements = new ArrayDeque<>();
-  private final PriorityQueue<Series> repeats =
-      new PriorityQueue<>(Comparator.comparingLong((Series s) -> s.due));
+
+  /** One queue for each budget, so that a port that has to wait does not hold up the others. */
+  private final Map<ArpBudget, PriorityQueue<Series>> repeats = new HashMap<>();
+
   private final Map<Key, Long> defendedAt = new HashMap<>();
   private final SplittableRandom jitter = new SplittableRandom();
   private final long refreshNanos;
@@ -159,7 +174,8 @@ public final class GratuitousSender {
   }
 
   private void start(Key key, WireEntry entry, long now) {
-    Series started = new Series(entry, key.port, now);
+    Series started = new Series(entry, key.port, ceiling.budget(key.address, key.port, now), now);
+    started.arpBudget.seriesStarted(new ArpBudget.Use(key.address, key.port), now);
     series.put(key, started);
     firstAnnouncements.add(started);
     activeBursts++;
@@ -169,8 +185,10 @@ public final class GratuitousSender {
     Series ended = series.remove(key);
     if (ended != null) {
       ended.cancelled = true;
+      ended.arpBudget.withdrawn();
       if (!ended.isRefreshing()) {
         activeBursts--;
+        ended.arpBudget.seriesEnded();
       }
     }
   }
@@ -183,9 +201,10 @@ public final class GratuitousSender {
   public void defend(WireEntry entry, FramePort port, long now) {
     Key key = new Key(entry.address, port);
     Long last = defendedAt.get(key);
-    if (series.containsKey(key) && (last == null || now - last >= DEFENSE_INTERVAL_NANOS)) {
+    Series running = series.get(key);
+    if (running != null && (last == null || now - last >= DEFENSE_INTERVAL_NANOS)) {
       defendedAt.put(key, now);
-      ceiling.sent(sendGratuitous(entry, port), now);
+      count(running, sendGratuitous(entry, port), now);
     }
   }
 
@@ -205,28 +224,62 @@ public final class GratuitousSender {
    * {@link Long#MAX_VALUE} if none is scheduled.
    */
   public long pump(long now) {
-    while (!firstAnnouncements.isEmpty()) {
-      if (!firstAnnouncements.element().cancelled && ceiling.firstAt(now, 1) > now) {
+    long wakeAt = Long.MAX_VALUE;
+    for (Iterator<Series> waiting = firstAnnouncements.iterator(); waiting.hasNext(); ) {
+      Series first = waiting.next();
+      if (first.cancelled) {
+        waiting.remove();
+      } else if (ceiling.firstAt(now, 1) > now) {
         return ceiling.firstAt(now, 1);
+      } else if (first.arpBudget.allowsFirstAnnouncement(now)) {
+        waiting.remove();
+        first.arpBudget.sentFirstAnnouncement(now);
+        sendNext(first, now);
+      } else {
+        wakeAt = Math.min(wakeAt, first.arpBudget.nextChange(now));
       }
-      sendNext(firstAnnouncements.remove(), now);
     }
-    while (!repeats.isEmpty()) {
-      Series next = repeats.element();
-      if (next.cancelled) {
-        repeats.remove();
-      } else if (next.due - now > 0) {
-        return next.due;
+    return Math.min(wakeAt, sendRepeats(now));
+  }
+
+  /** Sends the repeats that are due, oldest first, and returns the time of the next one. */
+  private long sendRepeats(long now) {
+    while (true) {
+      repeats.values().removeIf(GratuitousSender::isExhausted);
+      long wakeAt = Long.MAX_VALUE;
+      PriorityQueue<Series> oldest = null;
+      for (PriorityQueue<Series> queue : repeats.values()) {
+        Series head = queue.element();
+        if (head.due - now > 0) {
+          wakeAt = Math.min(wakeAt, head.due);
+        } else if (head.arpBudget.room(now) < head.neededFrames()) {
+          wakeAt = Math.min(wakeAt, head.arpBudget.nextChange(now));
+        } else if (oldest == null || head.due - oldest.element().due < 0) {
+          oldest = queue;
+        }
+      }
+      if (oldest == null) {
+        return wakeAt;
       } else if (!budget.hasToken(now)) {
         return now + MILLI;
-      } else if (ceiling.repeatAt(now, activeBursts) > now) {
-        return ceiling.repeatAt(now, activeBursts);
-      } else {
-        repeats.remove();
-        sendNext(next, now);
+      } else if (ceiling.repeatAt(now) > now) {
+        return ceiling.repeatAt(now);
       }
+      sendNext(oldest.remove(), now);
     }
-    return Long.MAX_VALUE;
+  }
+
+  /** Removes the cancelled series from the head of a queue, and returns whether it is empty. */
+  private static boolean isExhausted(PriorityQueue<Series> queue) {
+    while (!queue.isEmpty() && queue.element().cancelled) {
+      queue.remove();
+    }
+    return queue.isEmpty();
+  }
+
+  private void count(Series of, int frames, long now) {
+    ceiling.sent(frames, now);
+    of.arpBudget.sent(frames, now);
   }
 
   private void sendNext(Series next, long now) {
@@ -236,7 +289,7 @@ public final class GratuitousSender {
     boolean refreshing = next.isRefreshing();
     int frames = refreshing ? refresh(next) : send(next, now);
     budget.spend(frames);
-    ceiling.sent(frames, now);
+    count(next, frames, now);
     if (!refreshing) {
       next.step = AnnouncementSchedule.after(next.steps, next.step, (now - next.start) / MILLI);
     }
@@ -246,12 +299,16 @@ public final class GratuitousSender {
       next.due = now + (long) (refreshNanos * (0.75 + 0.5 * jitter.nextDouble()));
       if (!refreshing) {
         activeBursts--;
+        next.arpBudget.seriesEnded();
         next.unconfirmed = null;
         next.entry.awaitsClientReplies = false;
       }
     }
     if (!next.isRefreshing() || refreshNanos > 0) {
-      repeats.add(next);
+      repeats
+          .computeIfAbsent(
+              next.arpBudget, unused -> new PriorityQueue<>(Comparator.comparingLong(s -> s.due)))
+          .add(next);
     }
   }
 
@@ -286,6 +343,7 @@ public final class GratuitousSender {
 
   private int send(Series series, long now) {
     AnnouncementSchedule.Step step = series.steps.get(series.step);
+    int room = Math.min(ceiling.room(now), series.arpBudget.room(now));
     int frames = 0;
     if (step.gratuitous()) {
       frames += sendGratuitous(series.entry, series.port);
@@ -294,7 +352,7 @@ public final class GratuitousSender {
       frames += sendCounted(series.entry, series.port, gratuitousReply(series));
     }
     if (step.clients()) {
-      frames += askClients(series, ceiling.room(now, activeBursts) - frames);
+      frames += askClients(series, room - frames);
     }
     return frames;
   }

@@ -1,46 +1,41 @@
 package io.herald.announcer.arpndp;
 
 import io.herald.announcer.neighbor.ProbeBudget;
+import io.herald.announcer.standin.Port;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.packets.frame.EthernetFrame;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Limits the rate of this speaker's unsolicited ARP and NDP packets: probes, gratuitous
- * announcements and their repeats. Switches with Dynamic ARP Inspection shut down a port that sends
- * more than 15 ARP packets a second.
+ * announcements and their repeats. There are two limits, and a packet waits for both.
  *
- * <p>If a limit is configured, it applies to all these packets. Repeats may use only half of it, so
- * that the other half is available for a takeover.
+ * <p>Each switch port has an {@link ArpBudget}, which applies only to ARP and to few addresses.
+ * Interfaces with the same MAC address, such as VLANs, count as one port.
  *
- * <p>If none is configured, probes and first announcements are never delayed, so a thousand
- * addresses of a dead node are announced within a second or two. Repeats are still delayed to keep
- * the total within {@link #SOFT_LIMIT}, but only while at most {@link #FEW_ADDRESSES} addresses are
- * in their first series of announcements.
+ * <p>If a limit is configured, it applies to all these packets together, whatever the number of
+ * addresses. Repeats may use only half of it, so that the other half is available for a takeover.
  *
- * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
+ * <p>Only {@link #transmitted} is thread-safe. Times are those of {@link System#nanoTime}.
  */
 public final class PacketCeiling {
 
-  /**
-   * The largest takeover whose probes and first announcements fit within {@link #SOFT_LIMIT}
-   * packets, at three packets for each address. A larger takeover exceeds that limit anyway, so its
-   * repeats are not delayed.
-   */
-  static final int FEW_ADDRESSES = 3;
-
-  /**
-   * The packets per second that a small takeover may send if no limit is configured. Of the 15 ARP
-   * packets a second that switches allow, five are set aside for probes of other nodes ({@link
-   * ProbeBudget}) and one for the node's kernel, which leaves nine.
-   */
-  static final int SOFT_LIMIT = 14 - ProbeBudget.MAX_PER_SECOND;
-
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final int ETHER_TYPE_OFFSET = 12;
 
-  private final boolean strict;
-  private final int reserve;
+  private final Map<MacAddress, ArpBudget> arpBudgets = new ConcurrentHashMap<>();
+  private final ArpBudget ndpBudget;
 
-  /** A ring buffer of the latest send times, with one entry for each packet allowed per second. */
+  /**
+   * A ring buffer of the latest send times, with one entry for each packet allowed per second. It
+   * is empty if no limit is configured.
+   */
   private final long[] sentAt;
 
   private int oldest;
@@ -50,63 +45,73 @@ public final class PacketCeiling {
    * is configured.
    */
   public PacketCeiling(int perSecond, long now) {
-    strict = perSecond > 0;
-    sentAt = new long[strict ? perSecond : SOFT_LIMIT];
-    reserve = strict ? perSecond / 2 : 0;
+    ndpBudget = ArpBudget.unlimited(now);
+    sentAt = new long[perSecond];
     Arrays.fill(sentAt, now - SECOND);
   }
 
-  /**
-   * Returns the view of this rate limiter that {@link ProbeBudget} uses for probes of other nodes.
-   * Those probes count against a configured limit. If none is configured, they are not counted
-   * here, because {@code ProbeBudget} has a limit of its own.
-   */
+  /** Returns the view of the configured limit that {@link ProbeBudget} uses. */
   public ProbeBudget.Ceiling forNodeProbes() {
-    return !strict
-        ? ProbeBudget.UNLIMITED
-        : new ProbeBudget.Ceiling() {
-          @Override
-          public long nextAt(long now) {
-            return firstAt(now, 1);
-          }
+    return new ProbeBudget.Ceiling() {
+      @Override
+      public long nextAt(long now) {
+        return firstAt(now, 1);
+      }
 
-          @Override
-          public void sent(long now) {
-            PacketCeiling.this.sent(1, now);
-          }
-        };
+      @Override
+      public void sent(long now) {
+        PacketCeiling.this.sent(1, now);
+      }
+    };
+  }
+
+  /** Counts a frame of any kind that is sent on {@code port}, if it is an ARP packet. */
+  public void transmitted(Port port, byte[] frame, long now) {
+    int type = (frame[ETHER_TYPE_OFFSET] & 0xff) << 8 | (frame[ETHER_TYPE_OFFSET + 1] & 0xff);
+    if (type == EthernetFrame.TYPE_ARP) {
+      arpBudget(port, now).transmitted(now);
+    }
+  }
+
+  /** Forgets the switch ports that none of these interfaces uses. */
+  public void retain(Collection<Link> links) {
+    arpBudgets.keySet().retainAll(links.stream().map(Link::mac).toList());
+  }
+
+  /** Returns the budget for the probes and announcements of {@code address} on {@code port}. */
+  ArpBudget budget(IpAddress address, Port port, long now) {
+    return address.isIpv4() ? arpBudget(port, now) : ndpBudget;
+  }
+
+  private ArpBudget arpBudget(Port port, long now) {
+    return arpBudgets.computeIfAbsent(port.mac(), mac -> ArpBudget.limited(now));
   }
 
   /**
-   * Returns the earliest time at which {@code packets} probes or first announcements may be sent.
-   * That is always {@code now} if no limit is configured.
+   * Returns the earliest time at which the configured limit allows {@code packets} probes or first
+   * announcements.
    */
   long firstAt(long now, int packets) {
-    return strict ? expiry(Math.min(packets, sentAt.length) - 1, now) : now;
+    return expiry(Math.min(packets, sentAt.length) - 1, now);
   }
 
   /**
-   * Returns the earliest time at which a packet that is not urgent, such as a repeated
-   * announcement, may be sent.
-   *
-   * @param moving the number of addresses that are in their first series of announcements, counted
-   *     once for each interface
+   * Returns the earliest time at which the configured limit allows a packet that is not urgent,
+   * such as a repeated announcement.
    */
-  long repeatAt(long now, int moving) {
-    return strict || moving <= FEW_ADDRESSES ? expiry(reserve, now) : now;
+  long repeatAt(long now) {
+    return expiry(sentAt.length / 2, now);
   }
 
   /**
-   * Returns how many packets that are not urgent, such as unicast requests to clients, may be sent
-   * at {@code now}.
-   *
-   * @param moving the number of addresses that are in their first series of announcements, counted
-   *     once for each interface
+   * Returns how many packets that are not urgent, such as unicast requests to clients, the
+   * configured limit allows at {@code now}.
    */
-  int room(long now, int moving) {
-    if (!strict && moving > FEW_ADDRESSES) {
+  int room(long now) {
+    if (sentAt.length == 0) {
       return Integer.MAX_VALUE;
     }
+    int reserve = sentAt.length / 2;
     int room = 0;
     while (reserve + room < sentAt.length && expiry(reserve + room, now) == now) {
       room++;
@@ -116,13 +121,17 @@ public final class PacketCeiling {
 
   /**
    * Returns the earliest time, {@code now} or later, at which {@code more + 1} packets can be sent
-   * without exceeding the limit for one second.
+   * without exceeding the configured limit for one second.
    */
   private long expiry(int more, long now) {
+    if (sentAt.length == 0) {
+      return now;
+    }
     long free = sentAt[(oldest + more) % sentAt.length] + SECOND;
     return free - now > 0 ? free : now;
   }
 
+  /** Counts packets against the configured limit. */
   void sent(int packets, long now) {
     for (int i = 0; i < Math.min(packets, sentAt.length); i++) {
       sentAt[oldest] = now;

@@ -14,20 +14,35 @@ import java.util.Set;
  *     because a switch may answer a broadcast itself instead of forwarding it (RFC 9161)
  * @param lastResort whether the probes are marked so that even a speaker that is giving the address
  *     up answers them; such a speaker ignores unmarked probes from other speakers
+ * @param economy how the probes may save ARP packets
  */
 public record ProbePlan(
     int probes,
     Duration interval,
     Duration lastWait,
     Set<MacAddress> unicastTo,
-    boolean lastResort) {
+    boolean lastResort,
+    Economy economy) {
+
+  /** The ways in which probes make room for announcements within the ARP limit of switches. */
+  public enum Economy {
+    /** Every probe is sent. */
+    NONE,
+    /** The first probe waits if the limit is reached, and the others are then left out. */
+    UNHURRIED,
+    /**
+     * The probes test whether the hosts in {@code unicastTo} are gone, so those for one address
+     * serve for the hosts' other addresses too, as long as nobody replies.
+     */
+    SHARED
+  }
 
   /**
    * Two probes in 150 ms. An owner uses them before it first announces an address, because either
    * the address is new or the speaker has just started.
    */
   public static final ProbePlan FIRST_CLAIM =
-      new ProbePlan(2, Duration.ofMillis(100), Duration.ofMillis(50));
+      new ProbePlan(2, Duration.ofMillis(100), Duration.ofMillis(50)).with(Economy.UNHURRIED);
 
   /**
    * One probe with a wait of 20 ms, which a standby uses before a takeover. The wait is short
@@ -50,10 +65,11 @@ public record ProbePlan(
    * marked so that even an owner that is giving the address up answers them, and keeps the address.
    */
   public static final ProbePlan LAST_RESORT =
-      new ProbePlan(3, Duration.ofMillis(150), Duration.ofMillis(100), Set.of(), true);
+      new ProbePlan(
+          3, Duration.ofMillis(150), Duration.ofMillis(100), Set.of(), true, Economy.NONE);
 
   public ProbePlan(int probes, Duration interval, Duration lastWait) {
-    this(probes, interval, lastWait, Set.of(), false);
+    this(probes, interval, lastWait, Set.of(), false, Economy.NONE);
   }
 
   public ProbePlan {
@@ -64,6 +80,15 @@ public record ProbePlan(
   }
 
   public ProbePlan withUnicastTo(Set<MacAddress> hosts) {
-    return new ProbePlan(probes, interval, lastWait, hosts, lastResort);
+    return new ProbePlan(probes, interval, lastWait, hosts, lastResort, economy);
+  }
+
+  public ProbePlan with(Economy other) {
+    return new ProbePlan(probes, interval, lastWait, unicastTo, lastResort, other);
+  }
+
+  /** Returns the time from the first probe to the result, if no host replies. */
+  Duration duration() {
+    return interval.multipliedBy(probes - 1L).plus(lastWait);
   }
 }

@@ -35,17 +35,6 @@ public final class ProbeBudget {
     void sent(long now);
   }
 
-  public static final Ceiling UNLIMITED =
-      new Ceiling() {
-        @Override
-        public long nextAt(long now) {
-          return now;
-        }
-
-        @Override
-        public void sent(long now) {}
-      };
-
   /**
    * The largest number of ARP probes a second that this speaker sends to other hosts. Switches with
    * Dynamic ARP Inspection allow a port 15 ARP packets a second, and a takeover needs most of them.

@@ -11,6 +11,7 @@ import io.herald.packets.frame.EthernetFrame;
 import io.herald.packets.frame.NeighborAdvertisement;
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -48,12 +49,16 @@ public final class StandIn {
     /**
      * Called with the result of a {@code StandInSelfTest}. The test has passed if another
      * stand-in's ARP reply on behalf of {@code node} arrived on the interface {@code link}, which
-     * shows that the network delivers such replies.
+     * shows that the network delivers such replies. It has failed if the network provably drops
+     * them. A test that shows neither has no result.
      */
     void selfTestFinished(String node, String link, boolean passed);
   }
 
+  private final Predicate<MacAddress> speakers;
+  private final LongSupplier nanoTime;
   private final StandInProber prober;
+  private final SelfTests selfTests;
   private final StandInResponder responder;
 
   /**
@@ -73,6 +78,9 @@ public final class StandIn {
       Executor thread,
       Events events,
       LongSupplier nanoTime) {
+    this.speakers = speakers;
+    this.nanoTime = nanoTime;
+    selfTests = new SelfTests(budget, thread, events);
     responder =
         new StandInResponder(
             speakers, announcedHere, events, node -> thread.execute(() -> giveUp(node)), nanoTime);
@@ -88,7 +96,9 @@ public final class StandIn {
    * down.
    */
   public void update(Collection<StandInTarget> targets, long now) {
-    responder.update(prober.update(targets, now));
+    List<ProbedNode> nodes = prober.update(targets, now);
+    responder.update(nodes);
+    selfTests.update(nodes, now);
   }
 
   /**
@@ -107,35 +117,29 @@ public final class StandIn {
   public long pump(Collection<? extends Port> ports, long now) {
     long next = prober.pump(ports, now);
     responder.announceNewAddresses(ports);
-    return next;
+    return Math.min(next, selfTests.pump(now));
   }
 
   /**
    * Handles a frame that was captured on {@code port}. The frame may be a request to answer on
-   * behalf of another node, a reply to one of this speaker's probes, or the announcement of a
-   * speaker that has taken an address over.
+   * behalf of another node, a reply to one of this speaker's probes, part of a {@link
+   * StandInSelfTest}, or the announcement of a speaker that has taken an address over.
    */
   public void onFrame(Port port, byte[] bytes) {
     responder.recent.add(port, bytes);
-    if (prober.isIdle() && !responder.answersNewClients()) {
-      return;
-    }
     EthernetFrame frame = EthernetFrame.decode(bytes);
-    if (frame == null || frame.source().equals(port.mac())) {
+    if (frame == null
+        || frame.source().equals(port.mac())
+        || StandInSelfTest.respond(port, frame, speakers)
+        || (prober.isIdle() && !responder.answersNewClients())) {
       return;
     }
     if (frame.payload() instanceof ArpPacket arp) {
       if (!arp.isProbe()) {
         responder.onClaim(port, frame, arp.senderProtocol(), arp.senderHardware());
       }
-      if (arp.operation() == ArpPacket.Operation.REPLY) {
-
-        if (!frame.source().equals(arp.senderHardware())) {
-          responder
-              .owner(arp.senderProtocol())
-              .flatMap(node -> node.selfTest)
-              .ifPresent(StandInSelfTest::onReply);
-        }
+      if (arp.operation() == ArpPacket.Operation.REPLY && frame.destination().equals(port.mac())) {
+        onReplyToThisNode(port, arp);
       }
     } else if (frame.payload() instanceof NeighborAdvertisement advertisement) {
       MacAddress option = advertisement.targetLinkLayer();
@@ -144,5 +148,18 @@ public final class StandIn {
     }
     NeighborFrames.reply(port.name(), frame).ifPresent(prober::onReply);
     responder.answer(port, frame);
+  }
+
+  /** Passes an ARP reply to the {@link StandInSelfTest} that it may belong to. */
+  private void onReplyToThisNode(Port port, ArpPacket reply) {
+    responder
+        .owner(reply.senderProtocol())
+        .filter(node -> node.hasMac(reply.senderHardware()))
+        .ifPresent(node -> selfTests.onReply(node, port));
+    IpAddress asked = reply.targetProtocol();
+    responder
+        .owner(asked)
+        .filter(node -> speakers.test(reply.senderHardware()))
+        .ifPresent(node -> selfTests.onControlReply(node, port, asked, nanoTime.getAsLong()));
   }
 }

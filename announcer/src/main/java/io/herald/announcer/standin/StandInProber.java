@@ -1,11 +1,8 @@
 package io.herald.announcer.standin;
 
 import io.herald.announcer.neighbor.ProbeBudget;
-import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NeighborReply;
 import io.herald.health.probe.PendingProbe;
-import io.herald.model.net.IpAddress;
-import io.herald.packets.frame.ArpPacket;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +11,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -163,8 +159,6 @@ final class StandInProber {
         probe.timeOut(tcp, node.target.port(), now);
         if (probe.isSilent()) {
           probe.pauseUntil(now + SILENT_INTERVAL);
-        } else if (probe.hasAnswered()) {
-          selfTest(node, now);
         }
       }
     }
@@ -173,42 +167,6 @@ final class StandInProber {
     } else if (node.probes.stream().anyMatch(node::isPresumedUp)) {
       answerRecentOnce(node);
     }
-  }
-
-  /**
-   * Advances the {@link StandInSelfTest} for a node: sends an ARP request for one of the node's
-   * addresses when one is due, and reports whether another stand-in's reply has arrived. The test
-   * runs only on a segment where another stand-in is known to be.
-   */
-  private void selfTest(ProbedNode node, long now) {
-    Optional<NeighborProbe> where =
-        node.probes.stream()
-            .filter(probe -> probe.path.isArp() && probe.hasEverAnswered())
-            .filter(
-                probe ->
-                    node.target.otherStandIns().stream()
-                        .anyMatch(other -> other.isOnLink(probe.path.target(0))))
-            .findFirst();
-    Optional<IpAddress> address =
-        where.flatMap(
-            probe ->
-                node.target.addresses().keySet().stream()
-                    .filter(ip -> ip.isIpv4() && node.target.announces(ip, probe.link))
-                    .min(Comparator.naturalOrder()));
-    if (where.isEmpty() || address.isEmpty()) {
-      node.selfTest = Optional.empty();
-      return;
-    }
-    StandInSelfTest test = node.selfTest.orElseGet(() -> new StandInSelfTest(now));
-    node.selfTest = Optional.of(test);
-    Port port = where.get().port;
-    NeighborPath path = where.get().path;
-    if (budget.nextAt(path, false, now) == now && test.startRequest(now)) {
-      budget.spend(path, now);
-      port.send(ArpPacket.request(port.mac(), path.source(), address.get()).encode());
-    }
-    test.reportOnce(
-        now, passed -> events.selfTestFinished(node.target.node(), port.name(), passed));
   }
 
   /**

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  *     on
  * @param newClients the addresses whose owner is being drained and for which the node is the next
  *     owner, so that new clients are directed to it
- * @param otherStandIns the interfaces of other speakers that also stand in for the node, whose
- *     replies {@code StandInSelfTest} expects; empty if this speaker should not run that test
+ * @param otherStandIns the interfaces of other speakers that also stand in for the node, in the
+ *     order in which {@code StandInSelfTest} asks them; empty if this speaker should not run that
+ *     test
  * @param port the TCP port that the node's speaker listened on
  * @param turn the time slots in which this speaker probes the node
  * @param presumedUp whether to answer for the node even before it has replied to a probe

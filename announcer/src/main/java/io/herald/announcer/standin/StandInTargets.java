@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Computes from the plan and the states of the other nodes for which nodes and addresses this
@@ -110,22 +111,13 @@ public final class StandInTargets {
       Predicate<Assignment> isWithItsOwner) {
     Map<IpAddress, LinkSelection> addresses = new HashMap<>();
     Set<List<String>> candidates = new HashSet<>();
-    // Expect replies from other stand-ins only while the node's speaker is down. After it is back,
-    // they stop at slightly different times, and StandInSelfTest would wrongly conclude that the
-    // network drops their replies.
-    boolean othersStandIn = states.get(node).isSpeakerDown();
     Predicate<IpAddress> isNew = newSinceReturn(node, states.get(node));
     for (Assignment planned : plan.assignments().values()) {
-      if (planned.isOwnedBy(node) && !isNew.test(planned.address())) {
-        if (isWithItsOwner.test(planned)) {
-          planned.owner().ifPresent(owner -> addresses.put(planned.address(), owner.links()));
-          candidates.add(planned.candidates().stream().map(Candidate::node).toList());
-        } else {
-          // Do not stand in for this address, because another speaker has taken it over. That
-          // speaker considers the owner dead and sends no replies on its behalf, so do not test
-          // whether such replies arrive (StandInSelfTest).
-          othersStandIn = false;
-        }
+      if (planned.isOwnedBy(node)
+          && !isNew.test(planned.address())
+          && isWithItsOwner.test(planned)) {
+        planned.owner().ifPresent(owner -> addresses.put(planned.address(), owner.links()));
+        candidates.add(planned.candidates().stream().map(Candidate::node).toList());
       }
     }
     SortedSet<String> running = new TreeSet<>(reports.keySet());
@@ -138,14 +130,16 @@ public final class StandInTargets {
     ProbeTurn turn =
         ProbeTurn.of(
             self, running, standbys, !heartbeat.isMissed() && heartbeat != HeartbeatStatus.UNKNOWN);
-    // Let only the first two standbys test whether the network delivers stand-in replies. Every
-    // stand-in answers each request of that test, so more testers would multiply the ARP packets.
-    boolean tests = othersStandIn && turn.standby() && turn.rank() < ProbeTurn.MIN_STANDBYS;
-    long now = nanoTime.getAsLong();
+    // Every standby tests whether the network delivers stand-in replies, because each needs the
+    // result for its own takeovers. It asks the next standby first, so that each responds to one.
+    // The test waits while a takeover is under way, whose probes would take its replies for the
+    // owner's.
+    NodeStatus status = states.get(node).status(nanoTime.getAsLong());
+    boolean tests =
+        turn.standby() && (status == NodeStatus.SPEAKER_DOWN || status == NodeStatus.LEAVING);
     List<Link> others =
-        standbys.stream()
-            .filter(other -> candidates.stream().anyMatch(list -> list.contains(other)))
-            .filter(other -> states.containsKey(other) && states.get(other).isSteady(now))
+        IntStream.range(1, standbys.size())
+            .mapToObj(step -> standbys.get(Math.floorMod(turn.rank() + step, standbys.size())))
             .flatMap(other -> Optional.ofNullable(reports.get(other)).stream())
             .flatMap(report -> report.links().stream())
             .toList();

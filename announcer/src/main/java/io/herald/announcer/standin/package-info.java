@@ -16,7 +16,8 @@
  * <p>A speaker stops standing in {@code NodeState.RETURN} after the node's speaker is back, when
  * another node takes the address over, or when the node stops answering probes or fails a health
  * check. After {@code NodeState.MAX_STAND_IN}, the first standby takes over, and the other speakers
- * keep answering until it does.
+ * keep answering until it does. The same happens at once if {@code StandInSelfTest} proves that the
+ * network drops the replies.
  *
  * <p>While an owner is being drained, the address's next owner answers new clients in the same way,
  * but with its own MAC address: see {@link io.herald.announcer.takeover.Retirement}.

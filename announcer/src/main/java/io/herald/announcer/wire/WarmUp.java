@@ -145,7 +145,8 @@ final class WarmUp {
    */
   private static void probe(FramePort port, long start) {
     AddressProbes probes = new AddressProbes(new PacketCeiling(0, System.nanoTime()));
-    ProbePlan plan = ProbePlan.TAKEOVER.withUnicastTo(Set.of(CLIENT));
+    ProbePlan plan =
+        ProbePlan.TAKEOVER.with(ProbePlan.Economy.SHARED).withUnicastTo(Set.of(CLIENT));
     long now = start;
     for (IpAddress address : List.of(V4, V6, V4, V6)) {
       CompletableFuture<ProbeResult> result = new CompletableFuture<>();

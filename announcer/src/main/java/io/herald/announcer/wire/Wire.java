@@ -89,6 +89,7 @@ public final class Wire implements LanHostProbes, AutoCloseable {
   private final WireProblems problems = new WireProblems();
   private final KernelChecks kernel = KernelChecks.ofNode();
   private final ProbePorts probePorts = new ProbePorts();
+  private final PacketCeiling ceiling;
   private volatile List<Link> links = List.of();
 
   // The components of the packet I/O, grouped in the order in which the constructor creates them.
@@ -116,7 +117,7 @@ public final class Wire implements LanHostProbes, AutoCloseable {
    */
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
-    PacketCeiling ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
+    ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
 
     // Create the sender thread, and the components that manage the network interfaces.
     thread = new SenderThread(this::pump);
@@ -335,6 +336,12 @@ public final class Wire implements LanHostProbes, AutoCloseable {
     }
   }
 
+  /** Counts a frame that is about to be sent, and returns it with virtual MAC addresses. */
+  private byte[] outgoing(FramePort port, byte[] frame) {
+    ceiling.transmitted(port, frame, System.nanoTime());
+    return virtualMacs.outgoing(port, frame);
+  }
+
   private void onReply(NeighborReply reply) {
     checks.onReply(reply);
     budget.onReply(reply);
@@ -418,11 +425,12 @@ public final class Wire implements LanHostProbes, AutoCloseable {
 
     @Override
     public void changed(List<Link> current, List<LinkCapture> ready, List<LinkCapture> gone) {
-      ready.forEach(port -> port.translateWith(frame -> virtualMacs.outgoing(port, frame)));
+      ready.forEach(port -> port.translateWith(frame -> outgoing(port, frame)));
       boolean differs = !current.equals(links);
       links = current;
       thread.execute(
           () -> {
+            ceiling.retain(current);
             gone.forEach(reports::forget);
             ready.forEach(port -> reports.start(port, System.nanoTime()));
             // Restart the announcements on the interfaces that came up or changed, because frames
@@ -460,6 +468,9 @@ public final class Wire implements LanHostProbes, AutoCloseable {
     @Override
     public void selfTestFinished(String node, String link, boolean passed) {
       problems.standInSelfTestFinished(node, link, passed);
+      if (!passed) {
+        notifyListener(target -> target.standInRepliesDropped(node));
+      }
     }
   }
 }

@@ -41,6 +41,12 @@ public interface WireListener {
   default void nodeAnswers(String node, boolean answers) {}
 
   /**
+   * Called when a test has proven that the network drops the replies that stand-ins send on behalf
+   * of {@code node}.
+   */
+  default void standInRepliesDropped(String node) {}
+
+  /**
    * Called after this node has sent its first ARP or NDP reply for an address since it announced
    * that address.
    *

@@ -186,7 +186,7 @@ final class WireProblems {
                   + name
                   + " drops the replies that speakers send on behalf of another node, most recently of "
                   + node
-                  + ": while a speaker is down, new clients cannot reach its addresses",
+                  + ": addresses therefore move whenever their speaker stops, which can cut connections",
               "configure the switches not to compare ARP with the frame's source (Dynamic ARP Inspection,"
                   + " validate src-mac), or set HERALD_ANNOUNCING_STAND_IN to false"));
     }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *     zero for never. The repeats keep the node's entry in the switches' MAC tables from expiring,
  *     and detect other hosts that use the address without announcing it
  * @param packetsPerSecond the limit for unsolicited ARP and NDP packets, including probes: at least
- *     {@value #MIN_PACKETS_PER_SECOND}, or 0 for no limit
+ *     {@value #MIN_PACKETS_PER_SECOND}, or 0 to limit only the ARP of a few addresses
  * @param standIn whether to answer ARP and NDP for nodes whose speaker is down
  */
 public record WireSettings(

@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** These tests use virtual time. */
 class AddressProbesTest {
@@ -164,6 +167,54 @@ class AddressProbesTest {
     assertThat(result).isNotDone();
     probes.pump(10 * MILLI + WAIT);
     assertThat(result).isCompletedWithValue(new ProbeResult.Free(V4));
+  }
+
+  private static final IpAddress SECOND = V4.next();
+  private static final ProbePlan SHARED =
+      ProbePlan.TAKEOVER.with(ProbePlan.Economy.SHARED).withUnicastTo(Set.of(SPEAKER));
+
+  @Test
+  void ownerIsGone_probesForOneAddressServeForTheOther() {
+    CompletableFuture<ProbeResult> first = start(V4, SHARED);
+    probes.pump(0);
+    CompletableFuture<ProbeResult> second = start(SECOND, SHARED);
+    probes.pump(5 * MILLI);
+
+    probes.pump(WAIT);
+    assertThat(first).isCompletedWithValue(new ProbeResult.Free(V4));
+    assertThat(second).isNotDone();
+    probes.pump(5 * MILLI + WAIT);
+    assertThat(second).isCompletedWithValue(new ProbeResult.Free(SECOND));
+    assertThat(port.sent).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"QUESTION", "ANSWER"})
+  void ownerRepliesForOneAddress_theOtherIsProbedByItself(HolderEvidence evidence) {
+    start(V4, SHARED);
+    probes.pump(0);
+    CompletableFuture<ProbeResult> second = start(SECOND, SHARED);
+    probes.pump(0);
+    probes.claimed(port, speaker(V4, evidence), 10 * MILLI);
+    probes.pump(10 * MILLI);
+
+    assertThat(port.sent).contains(ArpPacket.probe(RecordingPort.MAC, SECOND));
+    probes.pump(WAIT);
+    assertThat(second).isNotDone();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "another owner,     02:00:00:00:00:0d, SHARED, 0",
+    "an outdated plan,  02:00:00:00:00:0b, NONE,   0",
+    "a later takeover,  02:00:00:00:00:0b, SHARED, 101"
+  })
+  void probesAreNotShared(String with, String owner, ProbePlan.Economy economy, long millis) {
+    start(V4, SHARED);
+    probes.pump(0);
+    start(SECOND, SHARED.with(economy).withUnicastTo(Set.of(MacAddress.parse(owner))));
+    probes.pump(millis * MILLI);
+    assertThat(port.sent).contains(ArpPacket.probe(RecordingPort.MAC, SECOND));
   }
 
   @Test

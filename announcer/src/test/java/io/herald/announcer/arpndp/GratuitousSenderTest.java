@@ -30,8 +30,8 @@ class GratuitousSenderTest {
 
   private final RecordingPort port = new RecordingPort("eth0");
   private final List<Long> sentAt = new ArrayList<>();
-  private GratuitousSender announcements =
-      new GratuitousSender(Duration.ofSeconds(60), new PacketCeiling(0, 0), 0);
+  private final PacketCeiling ceiling = new PacketCeiling(0, 0);
+  private GratuitousSender announcements = new GratuitousSender(Duration.ofSeconds(60), ceiling, 0);
   private long now;
 
   /** Advances time to {@code millis}, and records when each frame was sent. */
@@ -49,7 +49,9 @@ class GratuitousSenderTest {
     }
   }
 
+  /** Announces an address that a probe has just found free, as in a takeover. */
   private WireEntry announce(IpAddress address) {
+    ceiling.budget(address, port, now).probeEnded(new ArpBudget.Use(address, port), true, now);
     WireEntry answer = new WireEntry(address, LinkSelection.ALL);
     announcements.sync(address, answer, List.of(port), now);
     return answer;
@@ -62,20 +64,20 @@ class GratuitousSenderTest {
   }
 
   /**
-   * Asserts that the sender counts no address as moving. In that case the repeats of three new
-   * addresses are held to the soft limit, and a fourth address lifts that limit.
+   * Asserts that the sender counts no address as moving. In that case the repeats of seven new
+   * addresses are held to the ARP budget, and an eighth address lifts that limit.
    */
   private void assertNoAddressCountsAsMoving() {
     port.sent.clear();
     sentAt.clear();
     Stream.iterate(IpAddress.parse("10.0.0.0"), IpAddress::next)
-        .limit(PacketCeiling.FEW_ADDRESSES)
+        .limit(ArpBudget.FEW_ADDRESSES)
         .forEach(this::announce);
     runUntil(now / MILLI + 500);
-    assertThat(port.sent).hasSize(PacketCeiling.SOFT_LIMIT);
+    assertThat(port.sent).hasSize(ArpBudget.OWN_LIMIT);
     announce(IpAddress.parse("10.0.1.0"));
     runUntil(now / MILLI);
-    assertThat(port.sent).hasSizeGreaterThan(PacketCeiling.SOFT_LIMIT + 1);
+    assertThat(port.sent).hasSizeGreaterThan(ArpBudget.OWN_LIMIT + 1);
   }
 
   @Test
@@ -112,10 +114,10 @@ class GratuitousSenderTest {
     runUntil(10_000);
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, CLIENT)))
         .containsExactly(0L);
-    // At 200 ms the packet budget of the first second is used up.
+    // The step at 200 ms has to wait, because the ARP budget of the first second is used up.
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, SILENT)))
-        .containsExactly(0L, 50L, 1000L);
-    assertThat(answer.stats().clientUpdatesSent()).isEqualTo(4);
+        .containsExactly(0L, 50L, 1100L, 1100L);
+    assertThat(answer.stats().clientUpdatesSent()).isEqualTo(5);
     assertThat(answer.awaitsClientReplies).isFalse();
   }
 
@@ -141,7 +143,7 @@ class GratuitousSenderTest {
 
   @Test
   void refreshNever_isSilentAfterTheSchedule() {
-    announcements = new GratuitousSender(Duration.ZERO, new PacketCeiling(0, 0), 0);
+    announcements = new GratuitousSender(Duration.ZERO, ceiling, 0);
     announce(V4);
     runUntil(10_000);
     port.sent.clear();
@@ -236,6 +238,7 @@ class GratuitousSenderTest {
   void selectionOfOneInterface_announcesThereOnly() {
     RecordingPort other = new RecordingPort("eth1");
     WireEntry answer = new WireEntry(V4, LinkSelection.of(List.of("eth1")));
+    ceiling.budget(V4, other, now).probeEnded(new ArpBudget.Use(V4, other), true, now);
     announcements.sync(V4, answer, List.of(port, other), now);
     runUntil(10_000);
     assertThat(port.sent).isEmpty();
@@ -247,9 +250,10 @@ class GratuitousSenderTest {
     WireEntry answer = announce(V4);
     runUntil(3000);
     announcements.restart(answer, List.of(port), now);
-    runUntil(3020);
+    // Without a probe, the repeats wait for 300 ms in case other addresses follow.
+    runUntil(3300);
     assertThat(timesOf(ArpPacket.gratuitousRequest(RecordingPort.MAC, V4)))
-        .endsWith(2000L, 3000L, 3020L);
+        .containsSequence(2000L, 3000L, 3300L);
   }
 
   @Test

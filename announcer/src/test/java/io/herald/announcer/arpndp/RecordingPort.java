@@ -7,6 +7,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.packets.frame.EthernetFrame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** An interface that records what is sent, unless it is broken. */
 public final class RecordingPort implements FramePort {
@@ -19,6 +20,7 @@ public final class RecordingPort implements FramePort {
   public final List<byte[]> raw = new ArrayList<>();
   private final ClientCache clients = new ClientCache(100);
   private Link link;
+  Consumer<byte[]> onSend = frame -> {};
   boolean yielding;
   public boolean broken;
 
@@ -51,6 +53,7 @@ public final class RecordingPort implements FramePort {
     if (broken) {
       return false;
     }
+    onSend.accept(frame);
     raw.add(frame);
     sent.add(EthernetFrame.decode(frame));
     return true;

@@ -2,6 +2,7 @@ package io.herald.announcer.standin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.announcer.arpndp.PacketCeiling;
 import io.herald.announcer.neighbor.NeighborChecks;
 import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,7 @@ class ArpRateTest {
   private final Map<String, SpeakerReport> reports = new HashMap<>();
   private final List<Assignment> assignments = new ArrayList<>();
   private final List<EthernetFrame> toClient = new ArrayList<>();
+  private Predicate<EthernetFrame> dropped = frame -> false;
   private long now;
 
   /** A node's kernel and its speaker. */
@@ -57,7 +60,7 @@ class ArpRateTest {
     final IpAddress address;
     final Link link;
     final List<Long> sentAt = new ArrayList<>();
-    final ProbeBudget budget = new ProbeBudget(ProbeBudget.UNLIMITED);
+    final ProbeBudget budget = new ProbeBudget(new PacketCeiling(0, 0).forNodeProbes());
     final NeighborChecks checks = new NeighborChecks(budget, (on, frame) -> send(frame.encode()));
     final StandIn standIn =
         new StandIn(
@@ -73,6 +76,7 @@ class ArpRateTest {
     boolean powered = true;
     boolean runs = true;
     Optional<Long> foundSilentAt = Optional.empty();
+    final List<Boolean> testResults = new ArrayList<>();
 
     Node(int number) {
       name = "n%03d".formatted(number);
@@ -124,7 +128,7 @@ class ArpRateTest {
 
     @Override
     public void selfTestFinished(String node, String link, boolean passed) {
-      assertThat(passed).isTrue();
+      testResults.add(passed);
     }
 
     CompletableFuture<LanHostProbes.Result> check(Node other) {
@@ -136,6 +140,9 @@ class ArpRateTest {
   }
 
   private void deliver(EthernetFrame frame) {
+    if (dropped.test(frame)) {
+      return;
+    }
     if (frame.destination().equals(CLIENT)) {
       toClient.add(frame);
     }
@@ -216,6 +223,57 @@ class ArpRateTest {
     pass(3_000);
     assertThat(Rates.peak(nodes.get(0).sentAt)).isLessThanOrEqualTo(Rates.SWITCH_LIMIT - 10);
     assertThat(nodes).allMatch(node -> node.foundSilentAt.isEmpty());
+    assertThat(nodes).noneMatch(node -> node.testResults.contains(false));
+  }
+
+  private static boolean isOnBehalf(EthernetFrame frame) {
+    return frame.payload() instanceof ArpPacket arp && !arp.senderHardware().equals(frame.source());
+  }
+
+  @ParameterizedTest(name = "{0} first standbys, speaker {1}")
+  @CsvSource({"1, NO_PROCESS", "1, LEAVING", "7, NO_PROCESS", "7, LEAVING"})
+  void switchDropsRepliesOnBehalf_everyFirstStandbyKnowsWithinTwoSeconds(
+      int standbys, HeartbeatStatus status) {
+    start(9);
+    IntStream.rangeClosed(1, standbys).forEach(standby -> assign(0, standby));
+    dropped = ArpRateTest::isOnBehalf;
+    heartbeat(nodes.subList(0, 1), status);
+    pass(2_000);
+
+    assertThat(nodes.subList(1, 1 + standbys))
+        .allSatisfy(node -> assertThat(node.testResults).containsExactly(false));
+    assertEveryPortSendsAtMost(9);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "1, true", "3, true", "4, false"})
+  void someRepliesOnBehalfAreLost_testFailsOnlyAtTheFourth(int lost, boolean passed) {
+    start(3);
+    assign(0, 1, 2);
+    int[] left = {lost};
+    dropped =
+        frame ->
+            isOnBehalf(frame) && frame.destination().equals(nodes.get(1).mac()) && left[0]-- > 0;
+    heartbeat(nodes.subList(0, 1), HeartbeatStatus.NO_PROCESS);
+    pass(10_000);
+
+    assertThat(nodes.get(1).testResults).containsExactly(passed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void otherStandInHangs_testHasNoResultUntilItResponds(boolean switchDrops) {
+    start(3);
+    assign(0, 1, 2);
+    dropped = frame -> switchDrops && isOnBehalf(frame);
+    heartbeat(nodes.subList(0, 1), HeartbeatStatus.NO_PROCESS);
+    nodes.get(2).runs = false;
+    pass(60_000);
+    assertThat(nodes.get(1).testResults).isEmpty();
+
+    nodes.get(2).runs = true;
+    pass(8_000);
+    assertThat(nodes.get(1).testResults).containsExactly(!switchDrops);
   }
 
   @ParameterizedTest
@@ -226,6 +284,7 @@ class ArpRateTest {
     heartbeat(nodes.subList(0, 1), HeartbeatStatus.NO_PROCESS);
     pass(1_025);
     nodes.get(0).powered = false;
+    nodes.forEach(node -> node.sentAt.clear());
     long diedAt = now;
     List<CompletableFuture<LanHostProbes.Result>> votes =
         nodes.stream().skip(1).map(node -> node.check(nodes.get(0))).toList();

@@ -95,15 +95,21 @@ class StandInTargetsTest {
                 true));
   }
 
-  /**
-   * "c" took the address over. It does not answer on the owner's behalf, so no node waits for such
-   * an answer.
-   */
+  /** The test continues, because this node may be the first standby of the remaining address. */
   @Test
-  void oneAddressMovedElsewhere_isLeftOut_andNoOtherStandInIsKnown() {
+  void oneAddressMovedElsewhere_isLeftOut() {
     StandInTarget target = follow(Set.of(SECOND));
     assertThat(target.addresses()).containsOnlyKeys(FIRST);
-    assertThat(target.otherStandIns()).isEmpty();
+    assertThat(target.otherStandIns()).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LEAVING, true", "NO_PROCESS, true", "RESTARTED, true", "SILENT, false"})
+  void repliesAreTested_unlessATakeoverIsUnderWay(HeartbeatStatus heartbeat, boolean tested) {
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 0);
+    now += Duration.ofMinutes(1).toNanos();
+    nodes.heartbeat("a", heartbeat, 0);
+    assertThat(follow(Set.of()).otherStandIns()).hasSize(tested ? 1 : 0);
   }
 
   /** The owner probes the LAN first, because another host may hold the new address. */

@@ -2,6 +2,7 @@ package io.herald.announcer.standin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.announcer.arpndp.PacketCeiling;
 import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.health.neighbor.NodeIdentity;
@@ -44,7 +45,7 @@ class StandInTest {
   private final Interface eth0 =
       new Interface(link("ens3", 3, MINE, "192.0.2.10/24", "2001:db8::10/64", "fe80::a/64"));
   private final List<Interface> ports = new ArrayList<>(List.of(eth0));
-  private final ProbeBudget budget = new ProbeBudget(ProbeBudget.UNLIMITED);
+  private final ProbeBudget budget = new ProbeBudget(new PacketCeiling(0, 0).forNodeProbes());
   private final StandIn standIn =
       new StandIn(
           mac -> mac.equals(SPEAKER) || mac.equals(OWNERS),
@@ -80,9 +81,6 @@ class StandInTest {
 
   /** The interfaces of the other stand-ins. */
   private List<Link> others = List.of();
-
-  /** Whether the answers of the other stand-ins are lost. */
-  private boolean dropped;
 
   /** The addresses of the owner's kernel, and whether it is alive. */
   private Map<IpAddress, MacAddress> kernel =
@@ -134,9 +132,6 @@ class StandInTest {
         }
       } else {
         sent.add(frame);
-        if (!others.isEmpty() && !dropped && frame.payload() instanceof ArpPacket arp) {
-          standIn.onFrame(this, ArpPacket.reply(OWNERS, arp).from(SPEAKER).encode());
-        }
       }
       return true;
     }
@@ -265,19 +260,17 @@ class StandInTest {
     }
   }
 
+  /** A speaker of an earlier release answers the test's request like any client's. */
   @Test
-  void anotherNodeStandsInToo_reportsWhetherItsAnswerIsReceivedOrDropped() {
+  void otherStandInSendsNoControlReply_testCanPassButNotFail() {
     others = List.of(link("eth0", 2, SPEAKER, "192.0.2.11/24"));
     away(ETH0);
-    pass(3_000);
-    assertThat(told).containsExactly("owner answers", "heard in the name of owner at ens3");
+    pass(60_000);
+    assertThat(told).containsExactly("owner answers");
+    assertThat(eth0.sent).hasSizeBetween(10, 20);
 
-    standIn.update(List.of(), now);
-    dropped = true;
-    told.clear();
-    away(ETH0);
-    pass(10_000);
-    assertThat(told).containsExactly("owner answers", "not heard in the name of owner at ens3");
+    standIn.onFrame(eth0, ArpPacket.reply(OWNERS, arp(eth0.sent.get(0))).from(SPEAKER).encode());
+    assertThat(told).containsExactly("owner answers", "heard in the name of owner at ens3");
   }
 
   @Test
@@ -285,7 +278,7 @@ class StandInTest {
     others = List.of(link("eth0", 2, SPEAKER, "198.51.100.11/24"));
     away(ETH0);
     pass(10_000);
-    assertThat(told).containsExactly("owner answers");
+    assertThat(eth0.sent).isEmpty();
   }
 
   /** The client would retry only after a second. */

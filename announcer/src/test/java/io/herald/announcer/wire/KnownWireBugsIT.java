@@ -49,7 +49,7 @@ class KnownWireBugsIT {
     lan.nodeA.ask("announce " + V4);
     lan.clientResolves(V4, Lan.MAC_A);
     // Wait for the first series to end, so that it cannot be what updates the client.
-    await().until(() -> lan.nodeA.ask("stats " + V4).contains("gratuitousSent=12"));
+    WireIT.countAfterSeries(lan.nodeA);
     lan.bridge.ip("link set p-a nomaster");
     lan.nodeB().ask("announce " + V4);
     await().until(() -> lan.client.neighbor(V4).contains(Lan.MAC_B));

@@ -154,7 +154,7 @@ class WireIT {
   @Test
   void otherHostsAnnouncement_isReportedAndDefendedOnce() {
     lan.nodeA.ask("announce " + V4);
-    int announced = countAfterSeries();
+    int announced = countAfterSeries(lan.nodeA);
     String otherHost = hex(ArpPacket.gratuitousRequest(CLIENT, IpAddress.parse(V4)));
     lan.station().ask("send " + otherHost);
     await()
@@ -303,14 +303,14 @@ class WireIT {
   /**
    * Returns the number of frames sent when the first series is over; its last two are 3 s apart.
    */
-  private static int countAfterSeries() {
+  static int countAfterSeries(Agent node) {
     AtomicInteger last = new AtomicInteger();
     await()
         .during(Duration.ofSeconds(4))
         .atMost(Duration.ofSeconds(30))
         .until(
             () -> {
-              int sentSoFar = gratuitous(lan.nodeA.ask("stats " + V4));
+              int sentSoFar = gratuitous(node.ask("stats " + V4));
               return last.getAndSet(sentSoFar) == sentSoFar;
             });
     return last.get();

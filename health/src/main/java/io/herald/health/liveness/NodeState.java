@@ -52,12 +52,6 @@ public record NodeState(
   static final Duration RETURN = Duration.ofSeconds(10);
 
   /**
-   * How long a speaker must have been up before it can be assumed to have the plan and to watch its
-   * peers' heartbeats.
-   */
-  static final Duration STEADY = Duration.ofSeconds(30);
-
-  /**
    * How long a speaker waits for confirmation that a node is up, if it has never received that
    * node's heartbeats. This lets a speaker that has just started find out which nodes lack only
    * their speaker.
@@ -125,14 +119,6 @@ public record NodeState(
    */
   public boolean isSpeakerDown() {
     return heartbeat.isMissed() || heartbeat == HeartbeatStatus.RESTARTED;
-  }
-
-  /**
-   * Returns whether the node's speaker has been up for long enough to have the plan, and is not
-   * shutting down.
-   */
-  public boolean isSteady(long now) {
-    return heartbeat == HeartbeatStatus.HEARD && now - since > STEADY.toNanos();
   }
 
   boolean awaitsConfirmation(long now) {

@@ -75,6 +75,9 @@ public final class NodeStates {
     /** True if the node's speaker hangs, as opposed to having ended. */
     boolean stalled;
 
+    /** True if the network drops the replies that stand-ins send on the node's behalf. */
+    boolean repliesDropped;
+
     /** The time since which the node has been down, or has had a speaker that is not a member. */
     OptionalLong downSince = OptionalLong.empty();
 
@@ -162,6 +165,7 @@ public final class NodeStates {
     boolean wasMissed = node.heartbeat.isMissed();
     node.heartbeat = status.isArriving() && other ? HeartbeatStatus.RESTARTED : status;
     node.unreachable = false;
+    node.repliesDropped &= node.heartbeat != HeartbeatStatus.HEARD;
     node.state = node.state.heartbeat(node.heartbeat, nanoTime.getAsLong());
     if (!wasMissed || !status.isMissed()) {
       node.kernelAlive = false;
@@ -236,6 +240,15 @@ public final class NodeStates {
     if (!answered) {
       node.state = node.state.interrupted(nanoTime.getAsLong());
     }
+  }
+
+  /**
+   * Records that the network drops the replies of a node's stand-ins. Until its speaker is back,
+   * the node counts as down whenever that speaker is, and a takeover needs no further proof.
+   */
+  public void standInRepliesDropped(String name) {
+    Tracked node = node(name);
+    node.repliesDropped = node.heartbeat != HeartbeatStatus.HEARD;
   }
 
   /**
@@ -411,9 +424,10 @@ public final class NodeStates {
               isReplaceable(entries.get(name))
                   ? OptionalLong.of(node.downSince.orElse(now))
                   : OptionalLong.empty();
-          // A failed health check has already waited for its own proof.
+          // A failed health check and a failed test of the stand-ins have their own proof.
           if (node.downSince.isPresent()
               && node.failed.isEmpty()
+              && !node.repliesDropped
               && now - node.downSince.getAsLong() < timing.proof().toNanos()) {
             unproven.add(name);
           }
@@ -448,7 +462,10 @@ public final class NodeStates {
   }
 
   private NodeView.Entry entry(String name, Tracked node, long now) {
-    NodeStatus status = canStandIn ? node.state.status(now) : node.state.statusWithoutStandIn();
+    NodeStatus status =
+        canStandIn && !node.repliesDropped
+            ? node.state.status(now)
+            : node.state.statusWithoutStandIn();
     NodeView.Entry before = view.entry(name);
     SpeakerReport report = reports.get(name);
     return new NodeView.Entry(

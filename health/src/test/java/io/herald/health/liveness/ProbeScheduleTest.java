@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when a speaker probes the kubelet of node "b", and when it relies on that node. */
+/** Tests when a speaker probes the kubelet of node "b", and when it waits for that node. */
 class ProbeScheduleTest {
   private static final SpeakerReport REPORT =
       new SpeakerReport("b", new MemberId("192.0.2.2:7946#1"), List.of(), false, 1);
@@ -56,16 +56,5 @@ class ProbeScheduleTest {
 
     now += NodeState.STARTUP_GRACE.toNanos();
     assertThat(states.awaitingConfirmation()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"HEARD, 30, false", "HEARD, 31, true", "LEAVING, 31, false"})
-  void returnedSpeaker_isSteadyAfterHalfAMinute_unlessItLeaves(
-      HeartbeatStatus heartbeat, int seconds, boolean steady) {
-    states.heartbeat("b", HeartbeatStatus.NO_PROCESS, 0);
-    states.heartbeat("b", heartbeat, 1);
-
-    assertThat(states.states().get("b").isSteady(now + Duration.ofSeconds(seconds).toNanos()))
-        .isEqualTo(steady);
   }
 }

@@ -6,6 +6,7 @@ import static io.herald.model.testing.Takeovers.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.nodes.HeartbeatStatus;
+import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.Map;
@@ -60,6 +61,24 @@ class ProofTest {
     nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
     assertThat(millisUntil(view -> view.unproven().isEmpty(), KubeletResult.UNREACHABLE))
         .isEqualTo(5000);
+  }
+
+  @Test
+  void standInRepliesAreDropped_missingSpeakerIsReplacedAtOnce_untilItIsBack() {
+    start(false);
+    nodes.heartbeat("a", HeartbeatStatus.LEAVING, 1);
+    nodes.standInRepliesDropped("a");
+    assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.LEAVING);
+
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
+    assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.NODE_DOWN);
+    assertThat(nodes.view().unproven()).isEmpty();
+    assertThat(nodes.states().get("a").standsIn(now)).as("its own replies may arrive").isTrue();
+
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
+    nodes.standInRepliesDropped("a");
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
+    assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.SPEAKER_DOWN);
   }
 
   @ParameterizedTest(name = "{0}")

@@ -30,7 +30,7 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
     void encode(ByteBuffer out);
   }
 
-  static final int TYPE_ARP = 0x0806;
+  public static final int TYPE_ARP = 0x0806;
   static final int TYPE_IPV6 = 0x86dd;
   private static final int TYPE_VLAN = 0x8100;
   public static final int HEADER_LENGTH = 14;

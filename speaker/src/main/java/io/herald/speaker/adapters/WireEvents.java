@@ -63,6 +63,11 @@ public final class WireEvents implements WireListener {
   }
 
   @Override
+  public void standInRepliesDropped(String node) {
+    target.get().standInRepliesDropped(node);
+  }
+
+  @Override
   public void firstAnswer(IpAddress address, String link, Duration sinceAnnounced) {
     log.atInfo()
         .addKeyValue("address", address)

@@ -47,6 +47,11 @@ public record WireRelay(
   }
 
   @Override
+  public void standInRepliesDropped(String peer) {
+    health.receive(new NodeEvidence.StandInRepliesDropped(peer));
+  }
+
+  @Override
   public void conflict(Conflict conflict) {
     IpAddress address = conflict.address();
     if (conflict.speaker()) {
