@@ -21,6 +21,7 @@ import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.testing.Pools;
 import io.herald.model.testing.ServiceBuilder;
 import io.herald.placement.owners.PlacementSettings;
@@ -88,10 +89,16 @@ class ServiceReconcilerTest {
    * pod}.
    */
   private String ownerAfter(int second, String pod) {
+    // Without this condition, the address would start on the node that MetalLB elects.
+    var announced = new ServiceCondition(ServiceCondition.ANNOUNCED, true, "Announced", "");
     return ownerAfter(
         second,
         pod,
-        ServiceBuilder.service("near").preferringSameNode().assigned("p", VIP).build());
+        ServiceBuilder.service("near")
+            .preferringSameNode()
+            .assigned("p", VIP)
+            .conditions(Map.of(announced.type(), announced))
+            .build());
   }
 
   private String ownerAfter(int second, String pod, Service service) {

@@ -250,10 +250,11 @@ class GratuitousSenderTest {
     WireEntry answer = announce(V4);
     runUntil(3000);
     announcements.restart(answer, List.of(port), now);
-    // Without a probe, the repeats wait for 300 ms in case other addresses follow.
+    // Without a probe, packets are reserved for 300 ms in case other addresses follow, so the
+    // first repeat waits until the packets of 2000 ms have left the budget.
     runUntil(3300);
     assertThat(timesOf(ArpPacket.gratuitousRequest(RecordingPort.MAC, V4)))
-        .containsSequence(2000L, 3000L, 3300L);
+        .containsSequence(2000L, 3000L, 3100L, 3300L);
   }
 
   @Test
