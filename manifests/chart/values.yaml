@@ -65,7 +65,7 @@ speaker:
     onNode: false
     image:
       repository: herald-frr
-      # An empty tag means the chart's appVersion.
+      # An empty tag means the version of FRR that this chart was tested with.
       tag: ""
       pullPolicy: IfNotPresent
 

@@ -16,6 +16,12 @@ metadata:
   name: speaker
   namespace: herald-system
 ---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: herald-frr
+  namespace: herald-system
+---
 apiVersion: v1
 kind: Service
 metadata:

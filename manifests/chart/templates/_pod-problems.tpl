@@ -27,8 +27,8 @@ speaker.nodeSelector changes kubernetes.io/os, but speakers run only on linux: r
 speaker.extraContainers repeats the name {{ .name }}: choose another
 {{- else if not (and .name .image) }}
 speaker.extraContainers has an incomplete container: give it a name and an image
-{{- else if regexMatch "://|:@|:[^/@]*:[^/]*$" (toString .image) }}
-the container {{ .name }} has the invalid image {{ .image }}: put only the registry and path into image.repository, and TAG or TAG@DIGEST into image.tag
+{{- else if include "herald.imageProblem" . }}
+{{- include "herald.imageProblem" . }}
 {{- else if eq .name "speaker" }}
 {{- range $probe := list "startupProbe" "livenessProbe" }}
 {{- if gt (int (get $container $probe | default dict).successThreshold) 1 }}
@@ -50,6 +50,13 @@ speaker.extraContainers: {{ $container.name }} uses the port {{ $port }} of {{ g
 {{- end }}
 {{- $_ := set $ports $port $container.name }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* Takes a container, and renders a line if its image is invalid. */ -}}
+{{- define "herald.imageProblem" -}}
+{{- if regexMatch "://|:@|:[^/@]*:[^/]*$" (toString .image) }}
+the container {{ .name }} has the invalid image {{ .image }}: put only the registry and path into image.repository, and TAG or TAG@DIGEST into image.tag
 {{- end }}
 {{- end }}
 
@@ -82,7 +89,7 @@ WARNING: settings.HERALD_NETWORK_BIND_HOST applies to all nodes, but each speake
 {{- end }}
 {{- range $speaker.extraContainers }}
 {{- range .volumeMounts }}
-{{- if not (or (has .name (list "tmp" "state" "settings")) (and $speaker.frr.enabled (hasPrefix "frr" (toString .name)))) }}
+{{- if not (or (has .name (list "tmp" "state" "settings")) (and $speaker.frr.enabled (eq (toString .name) "frr"))) }}
 WARNING: speaker.extraContainers mounts the volume {{ quote .name }}, which the pod lacks. Add it with a post-renderer, or remove the mount.
 {{- end }}
 {{- end }}

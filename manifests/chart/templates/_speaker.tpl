@@ -45,26 +45,19 @@ Applies the values to the DaemonSet in place. The argument is a dict of .object 
 {{- $_ := set $pod "imagePullSecrets" . }}
 {{- end }}
 {{- $_ := set $pod "serviceAccountName" ($values.serviceAccount.name | default $pod.serviceAccountName) }}
-{{- $images := dict "herald" $values.image "herald-frr" $values.frr.image }}
 {{- $ports := dict
   "management" "HERALD_NETWORK_MANAGEMENT_PORT"
   "remoting" "HERALD_NETWORK_MESH_PORT"
   "hello" "HERALD_NETWORK_MESH_PORT" }}
-{{- range $container := concat ($pod.initContainers | default list) $pod.containers }}
-{{- with get $images (splitList ":" .image | first) }}
-{{- $_ := set $container "image" (printf "%s:%s" .repository (.tag | default $.Chart.AppVersion)) }}
-{{- with .pullPolicy }}
-{{- $_ := set $container "imagePullPolicy" . }}
-{{- end }}
-{{- end }}
-{{- if eq $container.name "speaker" }}
+{{- $container := first $pod.containers }}
+{{- $_ := set $container "image" (printf "%s:%s" $values.image.repository ($values.image.tag | default .Chart.AppVersion)) }}
+{{- $_ := set $container "imagePullPolicy" ($values.image.pullPolicy | default $container.imagePullPolicy) }}
 {{- $_ := set $container "resources" (mustMergeOverwrite ($container.resources | default dict) ($values.resources | default dict)) }}
 {{- range $probe := list "startupProbe" "livenessProbe" "readinessProbe" }}
 {{- $given := get $values $probe | default dict }}
 {{- $_ := mustMergeOverwrite (get $container $probe) (omit $given "enabled" "port") }}
 {{- if eq (toString $given.enabled) "false" }}
 {{- $_ := unset $container $probe }}
-{{- end }}
 {{- end }}
 {{- end }}
 {{- range $port := $container.ports }}
@@ -75,7 +68,6 @@ Applies the values to the DaemonSet in place. The argument is a dict of .object 
 {{- range $container.env }}
 {{- if hasKey $settings .name }}
 {{- fail (printf "settings.%s has no effect: the speaker's pod sets it" .name) }}
-{{- end }}
 {{- end }}
 {{- end }}
 {{- $_ := set $pod "containers" (concat $pod.containers ($values.extraContainers | default list)) }}

@@ -24,9 +24,16 @@
 {{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
 {{- $objects = printf "%s\n---\n%s" $objects (.Files.Get "objects/openshift.yaml") }}
 {{- end }}
+{{- $parsed := list }}
+{{- $daemonSets := dict }}
 {{- range $objects | replace "namespace: herald-system" $namespace | splitList "\n---\n" }}
 {{- $object := fromYaml . }}
+{{- $parsed = append $parsed $object }}
 {{- if eq $object.kind "DaemonSet" }}
+{{- $_ := set $daemonSets $object.metadata.name $object }}
+{{- end }}
+{{- end }}
+{{- with $object := $daemonSets.speaker }}
 {{- include "herald.speaker" (dict "object" $object "settings" $settings "Values" $.Values "Chart" $.Chart) }}
 {{- if not ($.Values.dhcp | default dict).enabled }}
 {{- $_ := set $object.metadata "annotations" (merge (dict "herald.io/chart-dhcp" "disabled") ($object.metadata.annotations | default dict)) }}
@@ -34,7 +41,12 @@
 {{- with print (include "herald.podProblems" $object) (include "herald.settingProblems" $) }}
 {{- fail (print "the speakers could not start with these values:" .) }}
 {{- end }}
-{{- else if eq $object.kind "ServiceAccount" }}
+{{- end }}
+{{- with get $daemonSets "herald-frr" }}
+{{- include "herald.frr" (dict "object" . "speakers" $daemonSets.speaker "Values" $.Values) }}
+{{- end }}
+{{- range $object := $parsed }}
+{{- if eq $object.kind "ServiceAccount" }}
 {{- $_ := set $object.metadata "name" ($speaker.serviceAccount.name | default $object.metadata.name) }}
 {{- with $speaker.serviceAccount.annotations }}
 {{- $_ := set $object.metadata "annotations" . }}
@@ -54,7 +66,7 @@
 {{- end }}
 {{- if not (has $object.kind $left) }}
 ---
-{{- if eq $object.kind "DaemonSet" }}
+{{- if and (eq $object.kind "DaemonSet") (eq $object.metadata.name "speaker") }}
 {{- include "herald.notes" $ | replace "\n" "\n# " }}
 {{- end }}
 {{ toYaml $object }}

@@ -8,6 +8,12 @@ spec:
     spec:
       containers:
         - name: speaker
+          env:
+            - name: HERALD_BGP_FRR_SOCKETS
+              value: /run/frr
+          volumeMounts:
+            - name: frr
+              mountPath: /run/frr
           securityContext:
             capabilities:
               # The speaker needs DAC_OVERRIDE to open FRR's sockets. They belong to FRR's user and group, whose IDs differ

@@ -1,4 +1,4 @@
-# The overlay metallb-system, with an FRR in each speaker's pod. It replaces a MetalLB that announces over BGP.
+# The overlay metallb-system, with a DaemonSet for FRR. It replaces a MetalLB that announces over BGP.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: metallb-system

@@ -106,7 +106,7 @@ final class Frr implements AutoCloseable {
 
   /**
    * Returns whether watchfrr is still starting the daemons and loading their configuration files.
-   * Only an FRR installed on the node has watchfrr; the sidecar reads no files.
+   * Only an FRR installed on the node has watchfrr; Herald's own reads no files.
    */
   boolean isStarting() {
     if (!Files.exists(watchfrrSocket)) {

@@ -35,7 +35,7 @@ public final class FrrRouter implements Router {
   private static final Logger log = LoggerFactory.getLogger(FrrRouter.class);
 
   /**
-   * The time to wait before configuring a sidecar FRR that has just started, so that bgpd first
+   * The time to wait before configuring an exclusive FRR that has just started, so that bgpd first
    * receives the node's addresses from zebra.
    */
   private static final Duration EXCLUSIVE_STARTUP = Duration.ofSeconds(1);
@@ -103,6 +103,7 @@ public final class FrrRouter implements Router {
   private final FrrSettings settings;
   private final RouterListener listener;
   private final Zebra zebra;
+  private final FrrReadiness readiness;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(work -> Threads.daemon("frr", work));
 
@@ -133,6 +134,7 @@ public final class FrrRouter implements Router {
     this.settings = settings;
     this.listener = listener;
     this.zebra = new Zebra(settings.sockets(), settings.answerTimeout());
+    this.readiness = new FrrReadiness(settings.sockets());
     this.retryDelay = settings.retryInterval();
   }
 
@@ -196,8 +198,13 @@ public final class FrrRouter implements Router {
         batchSize = 1;
       }
       disconnect(
-          "FRR does not answer in %s: %s; check that bgpd runs and Herald may open its socket"
-              .formatted(settings.sockets(), e.getMessage()));
+          "FRR does not answer in %s: %s; check that %s"
+              .formatted(
+                  settings.sockets(),
+                  e.getMessage(),
+                  settings.exclusive()
+                      ? "the DaemonSet herald-frr has a running pod on this node"
+                      : "bgpd runs and Herald may open its socket"));
     } catch (RuntimeException | Error e) {
       String cause = "unexpected error while configuring FRR: " + e;
       if (!cause.equals(problem)) {
@@ -306,6 +313,9 @@ public final class FrrRouter implements Router {
       state = new OutOfSync();
     }
     reportSessions(current);
+    if (settings.exclusive()) {
+      readiness.observe(current);
+    }
     if (System.nanoTime() - driftCheckAt >= 0) {
       checkDrift(frr);
     }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * The settings for configuring and polling a node's FRR.
  *
  * @param sockets the directory with the daemons' sockets, such as {@code bgpd.vty}
- * @param exclusive whether only Herald uses this FRR, as with the sidecar
+ * @param exclusive whether only Herald uses this FRR, as with the DaemonSet herald-frr
  * @param pollInterval the interval between polls of the BGP sessions
  * @param answerTimeout how long a daemon may take to answer one command
  * @param retryInterval the initial delay before lines that FRR has rejected are sent again

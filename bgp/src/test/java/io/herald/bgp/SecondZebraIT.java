@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsRoot
 class SecondZebraIT {
 
-  private static final Path MANIFEST = Path.of("../manifests/components/frr-sidecar/frr.yaml");
+  private static final Path MANIFEST = Path.of("../manifests/components/frr/daemonset.yaml");
 
   @TempDir Path folder;
 

@@ -42,8 +42,8 @@ final class PeerLimits {
                 ConfigurationProblem.warning(
                     object,
                     "spec.enableGracefulRestart",
-                    "is combined with bfdProfile, so an FRR router briefly drops the routes when a speaker's pod restarts",
-                    "remove one of the two, or run FRR on the node"));
+                    "is combined with bfdProfile, so an FRR router briefly drops the routes when the node's FRR restarts",
+                    "remove one of the two"));
           }
         });
     return problems;

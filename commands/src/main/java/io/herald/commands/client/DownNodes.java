@@ -3,7 +3,6 @@ package io.herald.commands.client;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
-import io.herald.speaker.status.SpeakerPod;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,16 +34,21 @@ public final class DownNodes {
     }
   }
 
-  /** Reads the state of the speakers' update, given the nodes that are {@code down}. */
-  public static UpdateWithDownNodes update(HeraldClient client, Tree daemonSet, Set<String> down)
+  /**
+   * Reads the state of a DaemonSet's update, given the nodes that are {@code down}.
+   *
+   * @param selector the label selector for its pods
+   */
+  public static UpdateWithDownNodes update(
+      HeraldClient client, Tree daemonSet, String selector, Set<String> down)
       throws AccessException {
     String namespace = "/namespaces/" + client.namespace();
-    Map<String, String> speakers = Map.of("labelSelector", SpeakerPod.LABELS);
+    Map<String, String> query = Map.of("labelSelector", selector);
     List<Tree> revisions = List.of();
     try {
       if (!down.isEmpty()) {
         revisions =
-            client.cluster().list("/apis/apps/v1" + namespace + "/controllerrevisions", speakers);
+            client.cluster().list("/apis/apps/v1" + namespace + "/controllerrevisions", query);
       }
     } catch (AccessException e) {
       if (!e.isDenied()) {
@@ -52,10 +56,7 @@ public final class DownNodes {
       }
     }
     return new UpdateWithDownNodes(
-        daemonSet,
-        client.cluster().list("/api/v1" + namespace + "/pods", speakers),
-        down,
-        revisions);
+        daemonSet, client.cluster().list("/api/v1" + namespace + "/pods", query), down, revisions);
   }
 
   private static boolean isReady(Tree condition) {

@@ -20,6 +20,7 @@ import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.speaker.status.ReportedChecks;
+import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerUpdate;
 import io.herald.speaker.status.Speakers;
@@ -261,7 +262,9 @@ public final class DoctorCommand extends ClusterSubcommand {
     if (!down.isEmpty()) {
       pending =
           WaitingUpdateCheck.finding(
-              DownNodes.update(client, daemonSet.get(), down), pending, advice.forcedUpdate());
+              DownNodes.update(client, daemonSet.get(), SpeakerPod.LABELS, down),
+              pending,
+              advice.forcedUpdate());
     }
     pending.ifPresent(problems::add);
     return problems;

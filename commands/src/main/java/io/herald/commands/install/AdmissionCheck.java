@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Tests with dry runs whether the cluster admits the speakers' DaemonSet and its pods. */
+/** Tests with dry runs whether the cluster admits a DaemonSet and its pods. */
 final class AdmissionCheck {
 
   private static final Pattern REFUSED =
@@ -55,7 +55,7 @@ final class AdmissionCheck {
     Map<String, Object> metadata =
         Map.of(
             "generateName",
-            "speaker-",
+            daemonSet.at("metadata").text("name") + "-",
             "namespace",
             namespace,
             "labels",

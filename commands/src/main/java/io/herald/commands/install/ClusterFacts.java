@@ -119,6 +119,14 @@ record ClusterFacts(
     return speakers.stream().findFirst();
   }
 
+  /** Returns FRR's DaemonSet, if it exists. */
+  Optional<Tree> installedFrr() {
+    return workloads.stream()
+        .filter(set -> set.at("metadata").text("namespace").equals(namespace))
+        .filter(set -> set.at("metadata").text("name").equals(Workload.FRR.objectName))
+        .findFirst();
+  }
+
   boolean hasAddresses() {
     return hasConfigMap || !pools.isEmpty();
   }

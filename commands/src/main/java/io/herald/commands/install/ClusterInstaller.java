@@ -88,7 +88,11 @@ final class ClusterInstaller {
    * @throws InstallException if a check or the installation has failed
    */
   void run() throws IOException {
-    SavedObjects saved = new SavedObjects(client.cluster(), plan.supportingObjects());
+    List<Tree> restorable = new ArrayList<>(plan.supportingObjects());
+    if (facts.installedFrr().isPresent()) {
+      plan.frr().ifPresent(frr -> restorable.add(frr.edited().daemonSet()));
+    }
+    SavedObjects saved = new SavedObjects(client.cluster(), restorable);
     InstallFindings findings = new InstallFindings(print);
     boolean admitted = check(findings, saved);
     if (findings.hasProblems() && (options.check || !options.force)) {
@@ -113,7 +117,11 @@ final class ClusterInstaller {
       }
       apply(saved, admitted);
       print.accept("waiting for the speakers");
-      rollout = new RolloutWatch(client, print, working.isPresent(), options.force).await();
+      rollout = await(Workload.SPEAKERS, working.isPresent(), options.force);
+      if (plan.frr().isPresent()) {
+        print.accept("waiting for FRR");
+        await(Workload.FRR, working.isPresent(), options.force);
+      }
     } catch (IOException e) {
       if (interrupted || e instanceof InterruptedIOException) {
         throw new InstallException("interrupted: " + state);
@@ -132,6 +140,11 @@ final class ClusterInstaller {
       throw new InstallException(
           "Herald is installed, but no node may run a speaker; check the nodes' taints, and the DaemonSet's nodeSelector and affinity");
     }
+  }
+
+  private RolloutState await(Workload workload, boolean replacing, boolean skipDownNodes)
+      throws IOException {
+    return new RolloutWatch(client, workload, print, replacing, skipDownNodes).await();
   }
 
   /** Runs every check, and returns whether the test of admission was conclusive. */
@@ -160,8 +173,8 @@ final class ClusterInstaller {
                       ? ""
                       : "kubectl create namespace " + namespace + ", and then "));
     }
-    plan.edited()
-        .kept()
+    plan.daemonSets().stream()
+        .flatMap(edited -> edited.kept().stream())
         .forEach(field -> print.accept("keeping your edit of the DaemonSet's " + field));
     facts.installed().ifPresent(live -> nameOverwrittenEdits(findings, plan.daemonSet(), live));
     for (SavedObjects.Saved object : saved.all()) {
@@ -225,11 +238,11 @@ final class ClusterInstaller {
   private Optional<String> refusal(String namespace, String account) throws IOException {
     Optional<String> refusal = admission.refusal(plan.daemonSet(), namespace, account);
     if (refusal.isEmpty()) {
-      return refusal;
+      return frrRefusal(namespace, account);
     }
     if (plan.features().needsRulesComponent() && isAdmittedWithoutRules(namespace, account)) {
       return plan.features().rules() == InstallFeatures.Rules.IF_ALLOWED
-          ? Optional.empty()
+          ? frrRefusal(namespace, account)
           : Optional.of(
               "the cluster forbids the capability NET_ADMIN: "
                   + refusal.get()
@@ -240,6 +253,20 @@ final class ClusterInstaller {
             + refusal.get()
             + "; "
             + PodCreationFailures.remedy(facts.namespace(), refusal.get()));
+  }
+
+  private Optional<String> frrRefusal(String namespace, String account) throws IOException {
+    if (plan.frr().isEmpty()) {
+      return Optional.empty();
+    }
+    return admission
+        .refusal(plan.frr().get().edited().daemonSet(), namespace, account)
+        .map(
+            reason ->
+                "the cluster refuses FRR's pods: "
+                    + reason
+                    + "; "
+                    + PodCreationFailures.remedy(facts.namespace(), reason));
   }
 
   private boolean isAdmittedWithoutRules(String namespace, String account) throws IOException {
@@ -277,6 +304,11 @@ final class ClusterInstaller {
       daemonSet = SettingsRestart.addTo(daemonSet, Instant.now());
     }
     daemonSetApplied = true;
+    if (plan.frr().isPresent()) {
+      InstallPlan.Frr frr = plan.frr().get();
+      boolean exists = facts.installedFrr().isPresent();
+      writer.store(writer.merged(frr.edited().daemonSet(), frr.manifest(), exists), exists);
+    }
     writer.store(daemonSet, upgrade);
     writer.verify(plan);
     for (List<Tree> group : plan.policies()) {
@@ -321,13 +353,9 @@ final class ClusterInstaller {
   private void requireAdmission() throws IOException {
     if (plan.features().rules() == InstallFeatures.Rules.IF_ALLOWED) {
       Optional<String> refusal = admission.refusal(plan.daemonSet(), facts.namespace(), SPEAKER);
-      if (refusal.isEmpty()) {
-        return;
-      }
-      if (isAdmittedWithoutRules(facts.namespace(), SPEAKER)) {
+      if (refusal.isPresent() && isAdmittedWithoutRules(facts.namespace(), SPEAKER)) {
         print.accept("warning: the cluster forbids the capability NET_ADMIN: " + refusal.get());
         plan = plan(plan.features().withRules(InstallFeatures.Rules.OFF));
-        return;
       }
     }
     Optional<String> refusal = refusal(facts.namespace(), SPEAKER);
@@ -372,7 +400,13 @@ final class ClusterInstaller {
           .patch(
               ObjectNames.path(plan.manifest()),
               Map.of("spec", Map.of("updateStrategy", updateStrategy(before))));
-      new RolloutWatch(client, print, false, true).await();
+      await(Workload.SPEAKERS, false, true);
+      // A new DaemonSet for FRR is deleted last, because the updated speakers' routes depend on it.
+      if (facts.installedFrr().isEmpty()) {
+        writer.deleteFrr(facts.namespace());
+      } else {
+        await(Workload.FRR, false, true);
+      }
     } catch (IOException e) {
       return "the upgrade has failed, and so has undoing it (" + e.getMessage() + "); " + UNDO;
     }

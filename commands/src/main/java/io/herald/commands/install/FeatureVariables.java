@@ -21,7 +21,9 @@ record FeatureVariables(List<Tree> env) {
   /** The spellings of "false" that a speaker accepts. */
   static final Set<String> FALSE = Set.of("false", "no", "off");
 
-  /** Reads only the speaker's container, because {@code kubectl set env} also changes FRR's. */
+  /**
+   * Reads only the speaker's container, because {@code kubectl set env} also changes the others.
+   */
   static FeatureVariables of(Tree daemonSet) {
     return new FeatureVariables(
         daemonSet.at("spec", "template", "spec").objects("containers").stream()
@@ -55,7 +57,7 @@ record FeatureVariables(List<Tree> env) {
         names.add(name);
       }
     }
-    if (features.frr() == InstallFeatures.Frr.SIDECAR && live.isOff(FRR_EXCLUSIVE)) {
+    if (features.frr() == InstallFeatures.Frr.OWN && live.isOff(FRR_EXCLUSIVE)) {
       names.add(FRR_EXCLUSIVE);
     }
     return names;

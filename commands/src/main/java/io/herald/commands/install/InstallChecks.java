@@ -164,7 +164,7 @@ final class InstallChecks {
   }
 
   private void images(InstallFeatures features, ManifestSource source) {
-    if (features.frr() == InstallFeatures.Frr.SIDECAR
+    if (features.frr() == InstallFeatures.Frr.OWN
         && !source.image().isEmpty()
         && source.frrImage().isEmpty()) {
       findings.problem("FRR's image was not loaded; run bin/load with --bgp");

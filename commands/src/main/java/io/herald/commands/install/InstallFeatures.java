@@ -11,7 +11,8 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread) {
   /** Where FRR runs. */
   enum Frr {
     NOWHERE,
-    SIDECAR,
+    /** Herald installs FRR: as a DaemonSet, or with 0.8.0 in the speakers' pods. */
+    OWN,
     ON_NODE
   }
 
@@ -53,14 +54,16 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread) {
     if (options.bgp == null ? variables.isEmpty(FeatureVariables.FRR_SOCKETS) : !options.bgp) {
       return Frr.NOWHERE;
     }
-    if (daemonSet.at("spec", "template", "spec").objects("containers").stream()
-        .anyMatch(container -> container.text("name").equals("zebra"))) {
-      return Frr.SIDECAR;
+    Tree template = daemonSet.at("spec", "template");
+    if (template.at("metadata", "labels").has("herald.io/uses-frr")
+        || template.at("spec").objects("containers").stream()
+            .anyMatch(container -> container.text("name").equals("zebra"))) {
+      return Frr.OWN;
     }
     if (variables.has(FeatureVariables.FRR_SOCKETS)) {
       return Frr.ON_NODE;
     }
-    return options.bgp == null ? Frr.NOWHERE : Frr.SIDECAR;
+    return options.bgp == null ? Frr.NOWHERE : Frr.OWN;
   }
 
   /** Names the features that {@code actual} has in another state than these. */
@@ -91,7 +94,7 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread) {
   String overlay() {
     List<String> parts = new ArrayList<>();
     if (frr != Frr.NOWHERE) {
-      parts.add(frr == Frr.SIDECAR ? "bgp" : "bgp-frr-on-node");
+      parts.add(frr == Frr.OWN ? "bgp" : "bgp-frr-on-node");
     }
     if (spread || rules != Rules.OFF) {
       parts.add(spread ? "spread" : "node-rules");

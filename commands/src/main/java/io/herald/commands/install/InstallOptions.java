@@ -28,7 +28,7 @@ final class InstallOptions {
       names = "--image",
       paramLabel = "NAME",
       description =
-          "Image of this version, such as registry.example/team/herald:1.2.3. FRR's is herald-frr beside it. Default: the release's image.")
+          "Image of this version, such as registry.example/team/herald:1.2.3. FRR's is herald-frr beside it, with its own tag. Default: the release's image.")
   @Nullable String image;
 
   @Option(

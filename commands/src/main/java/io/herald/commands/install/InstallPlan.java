@@ -4,6 +4,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.speaker.status.SpeakerPod;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  * @param prerequisites the namespace, the CRDs, the roles and the other objects that pods need
  * @param manifest the DaemonSet as its version defines it, without any edits
  * @param edited the DaemonSet with the operator's edits
+ * @param frr FRR's DaemonSet, if the features and the version have one
  * @param policies the admission policies and the permission that they restrict, in groups
  * @param pool the requested pool and its advertisement, or nothing if that pool exists
  */
@@ -20,8 +22,12 @@ record InstallPlan(
     List<Tree> prerequisites,
     Tree manifest,
     OperatorEdits.Edited edited,
+    Optional<Frr> frr,
     List<List<Tree>> policies,
     List<Tree> pool) {
+
+  /** FRR's DaemonSet, without and with the operator's edits of its containers' resources. */
+  record Frr(Tree manifest, OperatorEdits.Edited edited) {}
 
   static InstallPlan of(
       InstallOptions options, InstallFeatures wanted, ClusterFacts facts, ManifestRenderer renderer)
@@ -36,17 +42,30 @@ record InstallPlan(
             options, features, facts.installed().orElse(Tree.EMPTY), facts.settings());
     // An existing pool is left alone, because the operator may have changed its advertisements.
     boolean newPool = options.wantsPool() && !RequestedPool.isAmong(options, facts.pools());
+    OperatorEdits.Edited edited =
+        OperatorEdits.addTo(manifest, facts.installed(), options).withFalse(keptOff);
+    // Up to 0.8.0, FRR's containers are in the speakers' DaemonSet.
+    Tree installedFrr = facts.installedFrr().or(facts::installed).orElse(Tree.EMPTY);
     return new InstallPlan(
         features,
         renderer.prerequisites(features, facts.openShift()),
         manifest,
-        OperatorEdits.addTo(manifest, facts.installed(), options).withFalse(keptOff),
+        edited,
+        renderer
+            .frr(features)
+            .map(frr -> OperatorEdits.besideSpeakers(frr, edited.daemonSet()))
+            .map(frr -> new Frr(frr, OperatorEdits.withResources(frr, installedFrr))),
         renderer.policies(),
         newPool ? RequestedPool.objects(options, features, facts.namespace()) : List.of());
   }
 
   Tree daemonSet() {
     return edited.daemonSet();
+  }
+
+  /** Returns the DaemonSets with the operator's edits, the speakers' first. */
+  List<OperatorEdits.Edited> daemonSets() {
+    return Stream.concat(Stream.of(edited), frr.map(Frr::edited).stream()).toList();
   }
 
   /** Returns the speaker's image. */
@@ -62,7 +81,7 @@ record InstallPlan(
   List<Tree> allObjects() {
     return Stream.of(
             prerequisites.stream(),
-            Stream.of(daemonSet()),
+            daemonSets().stream().map(OperatorEdits.Edited::daemonSet),
             policies.stream().flatMap(List::stream),
             pool.stream())
         .flatMap(objects -> objects)

@@ -58,11 +58,7 @@ final class InstallWriter {
     }
   }
 
-  /**
-   * Returns the DaemonSet as {@code kubectl apply} would store it, but with the unedited manifest
-   * as the last applied one. kubectl would need a second request to set that, and after an
-   * interruption between the two, the next upgrade would take the edits for defaults.
-   */
+  /** Returns the speakers' DaemonSet to store, with the installer's marker. */
   Tree merged(InstallPlan plan, boolean exists) throws IOException {
     boolean relocated =
         !plan.manifest()
@@ -70,7 +66,20 @@ final class InstallWriter {
             .text("namespace")
             .equals(ManifestRenderer.DEFAULT_NAMESPACE);
     String marker = relocated ? InstallRecord.RELOCATED_MARKER : InstallRecord.MARKER;
-    Tree daemonSet = annotated(plan.daemonSet(), marker, plan.features().overlay());
+    String overlay = plan.features().overlay();
+    return merged(
+        annotated(plan.daemonSet(), marker, overlay),
+        annotated(plan.manifest(), marker, overlay),
+        exists);
+  }
+
+  /**
+   * Returns a DaemonSet as {@code kubectl apply} would store it, but with the unedited manifest as
+   * the last applied one. kubectl would need a second request to set that, and after an
+   * interruption between the two, the next upgrade would take the edits for defaults.
+   */
+  Tree merged(Tree edited, Tree manifest, boolean exists) throws IOException {
+    Tree daemonSet = edited;
     if (exists) {
       JsonObject merged =
           Json.parse(
@@ -85,8 +94,7 @@ final class InstallWriter {
       Json.child(merged, "metadata").remove("resourceVersion");
       daemonSet = Tree.of(merged);
     }
-    String record = annotated(plan.manifest(), marker, plan.features().overlay()).json() + "\n";
-    return annotated(daemonSet, InstallRecord.LAST_APPLIED, record);
+    return annotated(daemonSet, InstallRecord.LAST_APPLIED, manifest.json() + "\n");
   }
 
   void store(Tree daemonSet, boolean exists) throws AccessException {
@@ -95,7 +103,10 @@ final class InstallWriter {
     } else {
       cluster.create(ObjectNames.collection(daemonSet), daemonSet.fields());
     }
-    print.accept("daemonset.apps/speaker " + (exists ? "configured" : "created"));
+    print.accept(
+        "daemonset.apps/"
+            + daemonSet.at("metadata").text("name")
+            + (exists ? " configured" : " created"));
   }
 
   /** Fails unless the stored DaemonSet has the features of the plan. */
@@ -128,19 +139,29 @@ final class InstallWriter {
     }
   }
 
-  /** Deletes the permissions of BGP if the plan does not have them. */
+  /** Deletes FRR and the permissions of BGP if the plan does not have them. */
   void prune(InstallPlan plan, String namespace) throws AccessException {
-    if (plan.features().frr() != InstallFeatures.Frr.NOWHERE) {
-      return;
+    if (plan.frr().isEmpty()) {
+      deleteFrr(namespace);
     }
-    for (String kind : List.of("rolebinding", "role")) {
-      String path =
-          "/apis/rbac.authorization.k8s.io/v1/namespaces/%s/%ss/%s"
-              .formatted(namespace, kind, BGP_ROLE);
-      if (cluster.find(path).isPresent()) {
-        cluster.delete(path);
-        print.accept(kind + ".rbac.authorization.k8s.io/" + BGP_ROLE + " deleted");
+    if (plan.features().frr() == InstallFeatures.Frr.NOWHERE) {
+      for (String kind : List.of("rolebinding", "role")) {
+        delete(
+            "/apis/rbac.authorization.k8s.io/v1/namespaces/%s/%ss/%s"
+                .formatted(namespace, kind, BGP_ROLE),
+            kind + ".rbac.authorization.k8s.io/" + BGP_ROLE);
       }
+    }
+  }
+
+  void deleteFrr(String namespace) throws AccessException {
+    delete(Workload.FRR.path(namespace), "daemonset.apps/" + Workload.FRR.objectName);
+  }
+
+  private void delete(String path, String name) throws AccessException {
+    if (cluster.find(path).isPresent()) {
+      cluster.delete(path);
+      print.accept(name + " deleted");
     }
   }
 

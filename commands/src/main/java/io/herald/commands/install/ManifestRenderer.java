@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 
 /** Renders a version's manifests for one namespace, with kubectl's kustomize. */
@@ -30,7 +31,7 @@ final class ManifestRenderer {
   /** Returns the objects that must exist before the DaemonSet: the namespace, CRDs and roles. */
   List<Tree> prerequisites(InstallFeatures features, boolean openShift) throws IOException {
     List<Tree> objects = new ArrayList<>(overlay(features));
-    objects.removeIf(object -> isDaemonSet(object) || isAmongPolicies(object));
+    objects.removeIf(object -> object.text("kind").equals("DaemonSet") || isAmongPolicies(object));
     if (openShift) {
       objects.addAll(render(source.directory().resolve("openshift"), namespace));
     }
@@ -45,7 +46,7 @@ final class ManifestRenderer {
   /** Returns the speakers' DaemonSet without any edits, and without the installer's marker. */
   Tree daemonSet(InstallFeatures features) throws IOException {
     Tree daemonSet =
-        overlay(features).stream().filter(ManifestRenderer::isDaemonSet).findFirst().orElseThrow();
+        overlay(features).stream().filter(Workload.SPEAKERS::is).findFirst().orElseThrow();
     if (!features.needsRulesComponent()) {
       return daemonSet;
     }
@@ -55,6 +56,11 @@ final class ManifestRenderer {
     String patch = Files.readString(rulesPatch());
     return Tree.parse(
         kubectl.output("patch", "--local", "-f", file, "--type=json", "-p", patch, "-o", "json"));
+  }
+
+  /** Returns FRR's DaemonSet without any edits, if these features have one. */
+  Optional<Tree> frr(InstallFeatures features) throws IOException {
+    return overlay(features).stream().filter(Workload.FRR::is).findFirst();
   }
 
   /**
@@ -101,10 +107,14 @@ final class ManifestRenderer {
     return objects;
   }
 
+  /** Replaces an image. If {@code image} ends with its name, the tag of the manifests stays. */
   private static String withImage(String text, String name, String image) {
-    return image.isEmpty()
-        ? text
-        : text.replaceAll("image: " + name + ":.*", Matcher.quoteReplacement("image: " + image));
+    if (image.isEmpty()) {
+      return text;
+    }
+    String tag = image.endsWith(name) ? "$1" : "";
+    return text.replaceAll(
+        "image: " + name + "(:.*)", Matcher.quoteReplacement("image: " + image) + tag);
   }
 
   static List<Tree> parse(String yaml) throws IOException {
@@ -115,9 +125,5 @@ final class ManifestRenderer {
 
   private static boolean isAmongPolicies(Tree object) {
     return object.at("metadata").text("name").matches("herald-(keep-pools|dead-endpoints).*");
-  }
-
-  private static boolean isDaemonSet(Tree object) {
-    return object.text("kind").equals("DaemonSet");
   }
 }

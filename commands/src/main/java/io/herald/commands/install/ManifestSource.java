@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param overlays the directory with the base, the components and the overlays. For a built clone
  *     it is target/manifests, which has the image's tag
  * @param image the speaker's image, or empty for the one that the manifests name
- * @param frrImage FRR's image, or empty for the one that the manifests name
+ * @param frrImage FRR's image, with or without a tag, or empty for the one that the manifests name
  * @param architectures those for which a clone's image was built, or none if they are unknown
  */
 record ManifestSource(
@@ -68,10 +68,7 @@ record ManifestSource(
   }
 
   private static ManifestSource named(Path manifests, String image) {
-    String frr =
-        image.substring(0, image.lastIndexOf('/') + 1)
-            + "herald-frr"
-            + image.substring(image.lastIndexOf(':'));
+    String frr = image.substring(0, image.lastIndexOf('/') + 1) + "herald-frr";
     return new ManifestSource(manifests, manifests, image, frr, Set.of());
   }
 

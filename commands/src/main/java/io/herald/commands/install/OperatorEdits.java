@@ -61,13 +61,7 @@ final class OperatorEdits {
           kept.add(field);
         }
       }
-      for (JsonObject container : Json.objects(spec, "containers")) {
-        String name = Json.text(container, "name");
-        JsonObject running = container(live, name);
-        if (!running.isEmpty() && keep("resources", container(applied, name), running, container)) {
-          kept.add("resources for " + name);
-        }
-      }
+      kept.addAll(keepResources(applied, live, spec));
     }
     if (options.pullSecret != null) {
       append(spec, "imagePullSecrets", Json.object(Json.field("name", options.pullSecret)));
@@ -79,6 +73,38 @@ final class OperatorEdits {
           Json.object(Json.field("key", key), Json.field("operator", "Exists")));
     }
     return new Edited(Tree.of(daemonSet), kept);
+  }
+
+  /** Returns FRR's manifest for the nodes and with the pull secrets that the speakers have. */
+  static Tree besideSpeakers(Tree manifest, Tree speakers) {
+    JsonObject daemonSet = manifest.json();
+    JsonObject spec = podSpec(daemonSet);
+    JsonObject speaker = podSpec(speakers.json());
+    for (String field : List.of("tolerations", "nodeSelector", "imagePullSecrets")) {
+      copy(field, speaker, spec);
+    }
+    copy("nodeAffinity", Json.child(speaker, "affinity"), Json.child(spec, "affinity"));
+    return Tree.of(daemonSet);
+  }
+
+  /** Adds the edited resources of the containers of {@code installed} to FRR's manifest. */
+  static Edited withResources(Tree manifest, Tree installed) {
+    JsonObject daemonSet = manifest.json();
+    JsonObject applied = podSpec(InstallRecord.manifest(installed).orElse(manifest).json());
+    List<String> kept = keepResources(applied, podSpec(installed.json()), podSpec(daemonSet));
+    return new Edited(Tree.of(daemonSet), kept);
+  }
+
+  private static List<String> keepResources(JsonObject applied, JsonObject live, JsonObject spec) {
+    List<String> kept = new ArrayList<>();
+    for (JsonObject container : Json.objects(spec, "containers")) {
+      String name = Json.text(container, "name");
+      JsonObject running = container(live, name);
+      if (!running.isEmpty() && keep("resources", container(applied, name), running, container)) {
+        kept.add("resources for " + name);
+      }
+    }
+    return kept;
   }
 
   /** Returns the paths of the edits of {@code live} that applying {@code manifest} overwrites. */
@@ -110,11 +136,15 @@ final class OperatorEdits {
     if (values(applied, field).equals(values(live, field))) {
       return false;
     }
-    target.remove(field);
-    if (live.has(field)) {
-      target.add(field, live.get(field));
-    }
+    copy(field, live, target);
     return true;
+  }
+
+  private static void copy(String field, JsonObject source, JsonObject target) {
+    target.remove(field);
+    if (source.has(field)) {
+      target.add(field, source.get(field));
+    }
   }
 
   private static Map<String, String> values(JsonObject object, String field) {

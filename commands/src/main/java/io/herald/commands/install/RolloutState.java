@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How far the speakers' DaemonSet has rolled out its template. It does no I/O.
+ * How far a DaemonSet has rolled out its template. It does no I/O.
  *
- * @param pods the speakers' pods, of any revision
+ * @param pods its pods, of any revision
  */
 record RolloutState(Tree daemonSet, List<Tree> pods) {
 
@@ -34,9 +34,10 @@ record RolloutState(Tree daemonSet, List<Tree> pods) {
         || status("observedGeneration") < daemonSet.at("metadata").number("generation");
   }
 
-  String progress() {
-    return "%d of %d speakers up to date, %d ready"
-        .formatted(status("updatedNumberScheduled"), desired(), status("numberReady"));
+  String progress(Workload workload) {
+    return "%d of %d %ss up to date, %d ready"
+        .formatted(
+            status("updatedNumberScheduled"), desired(), workload.pod, status("numberReady"));
   }
 
   boolean lacksImage() {

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Waits for one rollout of the speakers, prints its progress, and notices when it has stopped. It
- * can also continue a rollout that waits for a node that is down.
+ * Waits for one rollout of the speakers or of FRR, prints its progress, and notices when it has
+ * stopped. It can also continue a rollout that waits for a node that is down.
  */
 final class RolloutWatch {
 
@@ -38,6 +38,7 @@ final class RolloutWatch {
   private static final Duration DIAGNOSIS_INTERVAL = Duration.ofSeconds(15);
 
   private final HeraldClient client;
+  private final Workload workload;
   private final Consumer<String> print;
   private final boolean upgrade;
   private final boolean skipDownNodes;
@@ -50,19 +51,24 @@ final class RolloutWatch {
   private Instant diagnosed = progressed;
 
   /**
-   * @param upgrade whether working speakers are being replaced, so that giving up early helps
+   * @param upgrade whether working pods are being replaced, so that giving up early helps
    * @param skipDownNodes whether to replace the running nodes' pods while another node is down
    */
   RolloutWatch(
-      HeraldClient client, Consumer<String> print, boolean upgrade, boolean skipDownNodes) {
+      HeraldClient client,
+      Workload workload,
+      Consumer<String> print,
+      boolean upgrade,
+      boolean skipDownNodes) {
     this.client = client;
+    this.workload = workload;
     this.print = print;
     this.upgrade = upgrade;
     this.skipDownNodes = skipDownNodes;
   }
 
   /**
-   * Returns the final state once all speakers are ready, except those of skipped nodes.
+   * Returns the final state once all pods are ready, except those of skipped nodes.
    *
    * @throws InstallException if the rollout has stopped
    */
@@ -79,7 +85,8 @@ final class RolloutWatch {
                     .toList());
         if (state.isComplete() || update.isCompleteOnRunningNodes()) {
           for (String node : update.absentNodes()) {
-            print.accept("node " + node + " is down, and gets this speaker when it returns");
+            print.accept(
+                "node " + node + " is down, and gets this " + workload.pod + " when it returns");
           }
           return state;
         }
@@ -106,11 +113,8 @@ final class RolloutWatch {
 
   private UpdateWithDownNodes read() throws AccessException {
     Set<String> down = skipDownNodes ? DownNodes.read(client.cluster()) : Set.of();
-    Tree daemonSet =
-        client
-            .cluster()
-            .get("/apis/apps/v1/namespaces/" + client.namespace() + "/daemonsets/speaker");
-    return DownNodes.update(client, daemonSet, down);
+    Tree daemonSet = client.cluster().get(workload.path(client.namespace()));
+    return DownNodes.update(client, daemonSet, workload.selector, down);
   }
 
   /**
@@ -124,14 +128,14 @@ final class RolloutWatch {
       client
           .cluster()
           .delete("/api/v1/namespaces/" + client.namespace() + "/pods/" + next.get().name());
-      print.accept("  replacing the speaker on " + next.get().node());
+      print.accept("  replacing the " + workload.pod + " on " + next.get().node());
     }
   }
 
   private void examine(RolloutState state) throws IOException {
     Instant now = Instant.now();
-    if (!state.progress().equals(progress)) {
-      progress = state.progress();
+    if (!state.progress(workload).equals(progress)) {
+      progress = state.progress(workload);
       progressed = now;
       print.accept("  " + progress);
     }
@@ -151,7 +155,7 @@ final class RolloutWatch {
     if (!state.lacksPods()) {
       hadPods = now;
     }
-    if (hasPassed(diagnosed, DIAGNOSIS_INTERVAL)) {
+    if (workload == Workload.SPEAKERS && hasPassed(diagnosed, DIAGNOSIS_INTERVAL)) {
       diagnosed = now;
       diagnose(state);
     }
@@ -190,7 +194,8 @@ final class RolloutWatch {
       text +=
           "; it needs more memory, so raise its resources.limits.memory in DaemonSet "
               + client.namespace()
-              + "/speaker";
+              + "/"
+              + workload.objectName;
     }
     try {
       String log =

@@ -28,7 +28,8 @@ final class SettingsRestart {
   static boolean isNeeded(HeraldClient client, ClusterFacts facts) throws AccessException {
     Tree daemonSet = facts.installed().orElseThrow();
     UpdateWithDownNodes update =
-        DownNodes.update(client, daemonSet, DownNodes.among(facts.nodes()));
+        DownNodes.update(
+            client, daemonSet, Workload.SPEAKERS.selector, DownNodes.among(facts.nodes()));
     Optional<String> source = SettingsCheck.source(daemonSet);
     if (update.absentNodes().isEmpty() || source.isEmpty()) {
       return false;

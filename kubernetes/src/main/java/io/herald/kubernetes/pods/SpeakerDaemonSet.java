@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Reads the speakers' DaemonSet from the API server, so that a stopping speaker can find out
@@ -60,12 +62,49 @@ public record SpeakerDaemonSet(
    * can add it, so the template must also have no setting that enables the rules. Blocks.
    */
   public boolean turnsNodeRulesOff() throws IOException {
+    return rulesOut(SpeakerDaemonSet::mayHaveNodeRules);
+  }
+
+  /**
+   * Returns whether the DaemonSet's pod template turns BGP off, or uses another FRR than the one
+   * whose sockets are in this directory. A stopping speaker must then withdraw its routes, because
+   * nobody would update them any more. Blocks.
+   */
+  public boolean abandonsFrr(String sockets) throws IOException {
+    return rulesOut(container -> mayUseFrr(container, sockets));
+  }
+
+  /** Returns whether there is a template for the speaker's container, and none has a feature. */
+  private boolean rulesOut(Predicate<JsonObject> mayHaveFeature) throws IOException {
     List<JsonObject> speakers =
         podSpecs(daemonSets().orElse(List.of())).stream()
             .flatMap(pod -> Json.objects(pod, "containers").stream())
             .filter(container -> Json.text(container, "name").equals("speaker"))
             .toList();
-    return !speakers.isEmpty() && speakers.stream().noneMatch(SpeakerDaemonSet::mayHaveNodeRules);
+    return !speakers.isEmpty() && speakers.stream().noneMatch(mayHaveFeature);
+  }
+
+  /**
+   * Decides by the container's variable. Without one the setting may come from a ConfigMap, so any
+   * volume at the directory's name or above it counts.
+   */
+  private static boolean mayUseFrr(JsonObject container, String sockets) {
+    Path directory = Path.of(sockets);
+    return Json.objects(container, "env").stream()
+        .filter(variable -> Json.text(variable, "name").equals("HERALD_BGP_FRR_SOCKETS"))
+        .reduce((earlier, later) -> later)
+        .map(
+            variable ->
+                variable.has("valueFrom")
+                    || Path.of(Json.text(variable, "value")).equals(directory))
+        .orElseGet(
+            () ->
+                Json.objects(container, "volumeMounts").stream()
+                    .map(mount -> Path.of(Json.text(mount, "mountPath")))
+                    .anyMatch(
+                        mount ->
+                            directory.startsWith(mount)
+                                || mount.endsWith(directory.getFileName())));
   }
 
   private static boolean mayHaveNodeRules(JsonObject container) {

@@ -77,6 +77,8 @@ class BadUpdateIT {
     herald.kubectl("-n herald-system delete bgppeers,bgpadvertisements --all");
     herald.kubectl(
         "-n herald-system delete role,rolebinding herald-speaker-bgp --ignore-not-found");
+    herald.kubectl(
+        "-n herald-system delete daemonset herald-frr --ignore-not-found --cascade=foreground");
   }
 
   @Test
@@ -187,7 +189,8 @@ class BadUpdateIT {
       useBgp(nodes.size() - 1);
       router.run("nft", refuse.formatted("")).orThrow("nft");
 
-      // The update must begin on a healthy node, so this test deletes that node's pod itself.
+      // The update must begin on a healthy node, so this test deletes that node's pods itself. One
+      // of them is FRR's, whose session then does not come back.
       herald.kubectl(ON_DELETE);
       setMemory("321Mi");
       herald.kubectl(
@@ -343,7 +346,7 @@ class BadUpdateIT {
     assertOnlyOneIsReplaced();
 
     herald.kubectl(
-        "-n herald-system set env daemonset/speaker -c speaker HERALD_BGP_FRR_SOCKETS=/run/frr/");
+        "-n herald-system set env daemonset/speaker -c speaker HERALD_BGP_FRR_SOCKETS=/run/herald-frr/");
     herald.awaitSpeakers();
     assertThat(pods()).doesNotContainAnyElementsOf(before);
   }
@@ -423,6 +426,7 @@ class BadUpdateIT {
     return herald.api().list("/api/v1/namespaces/herald-system/pods").stream()
         .filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
         .map(pod -> Json.text(pod, "metadata", "name"))
+        .filter(name -> name.startsWith("speaker-"))
         .toList();
   }
 }

@@ -78,7 +78,7 @@ class ChartIT {
     registry.release(terminal);
     var image = registry.host() + "/team/herald:1.2.3";
     assertPushed(image);
-    assertPushed(registry.host() + "/team/herald-frr:1.2.3");
+    assertPushed(registry.host() + "/team/herald-frr:10.3-1");
     commandsOfTheRelease_run();
     billOfMaterials_listsJarsAndDebianPackages();
     filesForReplacingMetalLb_useOnlyItsNamespace();

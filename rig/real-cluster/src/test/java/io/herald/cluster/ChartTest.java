@@ -72,9 +72,45 @@ final class ChartTest {
 
   private static JsonNode find(List<ObjectNode> objects, String kind) {
     return objects.stream()
-        .filter(object -> Json.text(object, "kind").equals(kind))
+        .filter(object -> Json.text(object, "kind").equals(kind) && !isFrr(object))
         .findFirst()
         .orElseThrow(() -> new AssertionError("no " + kind));
+  }
+
+  private static boolean isFrr(JsonNode object) {
+    return object.at("/metadata/name").asText().equals("herald-frr");
+  }
+
+  private static JsonNode frrPod(String options) {
+    return objects("--set speaker.frr.enabled=true " + options).stream()
+        .filter(ChartTest::isFrr)
+        .findFirst()
+        .orElseThrow()
+        .at("/spec/template");
+  }
+
+  @Test
+  void frrPods_areNotReplacedForTheSpeakersSake() {
+    assertThat(
+            frrPod(
+                "--set speaker.image.tag=9.9.9,speaker.logLevel=debug,speaker.spread.enabled=true"
+                    + " --set speaker.labels.version=nine,speaker.podAnnotations.checksum=abc"
+                    + " --set speaker.resources.limits.memory=1Gi"))
+        .isEqualTo(frrPod(""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "speaker.frr.image.tag=1.2.3, initContainers/0/image, herald-frr:1.2.3",
+    "speaker.frr.image.tag=1.2.3, containers/3/image, herald-frr:1.2.3",
+    "speaker.nodeSelector.role=edge, nodeSelector/role, edge",
+    "speaker.tolerations[0].key=edge, tolerations/4/key, edge",
+    "speaker.affinity.nodeAffinity.x=edge, affinity/nodeAffinity/x, edge",
+    "speaker.serviceAccount.name=other, serviceAccountName, other",
+    "imagePullSecrets[0].name=key, imagePullSecrets/0/name, key"
+  })
+  void frrPods_getTheirImage_andRunWhereTheSpeakersDo(String value, String place, String expected) {
+    assertThat(frrPod("--set " + value).at("/spec/" + place).asText()).isEqualTo(expected);
   }
 
   @Test
@@ -103,7 +139,7 @@ final class ChartTest {
       if (Json.text(object, "kind")
           .matches("CustomResourceDefinition|ValidatingAdmissionPolicy.*")) {
         Json.child(object, "metadata", "annotations").put("helm.sh/resource-policy", "keep");
-      } else if (Json.text(object, "kind").equals("DaemonSet")) {
+      } else if (Json.text(object, "kind").equals("DaemonSet") && !isFrr(object)) {
         Json.child(object, "metadata", "annotations").put("herald.io/chart-dhcp", "disabled");
         // The chart annotates the pods only with prometheus.scrapeAnnotations.
         var pod = Json.child(object, "spec", "template", "metadata");
@@ -260,7 +296,6 @@ final class ChartTest {
       speaker.image.repository=r.example:5000/herald | DaemonSet | containers/0/image | "r.example:5000/herald:0.8.0"
       speaker.image.tag=1.2.3 | DaemonSet | containers/0/image | "herald:1.2.3"
       speaker.image.pullPolicy=Always | DaemonSet | containers/0/imagePullPolicy | "Always"
-      speaker.frr.enabled=true,speaker.frr.image.tag=1.2.3 | DaemonSet | containers/1/image | "herald-frr:1.2.3"
       speaker.resources.limits.memory=1Gi | DaemonSet | containers/0/resources | {"limits":{"memory":"1Gi"},"requests":{"cpu":"200m","memory":"160Mi"}}
       speaker.nodeSelector.edge= | DaemonSet | nodeSelector | {"edge":"","kubernetes.io/os":"linux"}
       speaker.tolerations[0].operator=Exists | DaemonSet | tolerations/4 | {"operator":"Exists"}
@@ -329,10 +364,10 @@ final class ChartTest {
                 .orThrow("helm template"));
 
     var images =
-        find(made, "DaemonSet").at("/spec/template/spec/containers").findValuesAsText("image");
+        made.stream().flatMap(object -> object.findValuesAsText("image").stream()).toList();
     var built = Json.YAML.readTree(base.toFile()).findValuesAsText("image").get(0);
     assertThat(built).startsWith("herald:0.8.0-");
-    assertThat(images).contains(built, "herald-frr:0.8.0").hasSizeGreaterThan(2);
+    assertThat(images).containsOnly(built, "herald-frr:10.3-1");
     assertThat(file).endsWith("/" + built.replace(':', '-') + ".tgz");
   }
 

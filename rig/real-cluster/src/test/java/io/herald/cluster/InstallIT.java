@@ -37,6 +37,9 @@ class InstallIT {
   private static final String IMAGES =
       "-n herald-system get daemonset speaker -o jsonpath={.spec.template.spec.containers[*].image}";
 
+  private static final String FRR_POD =
+      "-n herald-system get daemonset herald-frr -o jsonpath={.spec.template.spec}";
+
   /** The scripts run from a copy, since bin/load writes into target/, which other tests read. */
   private static final String COPY =
       """
@@ -405,10 +408,15 @@ class InstallIT {
     succeed("bin/load --built --kind test --bgp");
     succeed("bin/install --bgp " + RANGE + " fd00::/120");
     succeed("bin/load --built --registry registry.invalid --bgp");
-    succeed("bin/install");
+    kubectl("-n herald-system set resources daemonset/herald-frr -c bgpd --limits=memory=1Gi");
+    succeed("bin/install --tolerate frr");
 
-    assertThat(kubectl(IMAGES).split(" "))
-        .containsOnly("registry.invalid/herald:1.2.3", "registry.invalid/herald-frr:1.2.3");
+    assertThat(kubectl(IMAGES)).isEqualTo("registry.invalid/herald:1.2.3");
+    var frr = kubectl(FRR_POD);
+    assertThat(frr).contains("registry.invalid/herald-frr:10.3-1-", "1Gi", "\"key\":\"frr\"");
+    succeed("bin/install --no-spread");
+    succeed("bin/install --spread");
+    assertThat(kubectl(FRR_POD)).isEqualTo(frr);
     assertThat(kubectl(IMAGES.replace("[*].image", "[0].securityContext.capabilities.add[*]")))
         .isEqualTo("NET_RAW NET_ADMIN");
   }
@@ -526,7 +534,7 @@ class InstallIT {
     succeed(INSTALL_IMAGE + "--no-bgp");
 
     assertThat(kubectl(objects)).contains("name: ADDED", "added: \"yes\"");
-    assertThat(kubectl(IMAGES)).doesNotContain("frr");
+    assertThat(kubectl("-n herald-system get daemonsets -o yaml")).doesNotContain("frr");
   }
 
   @Test
@@ -681,7 +689,9 @@ class InstallIT {
     assertThat(fail(1, INSTALL_IMAGE + "--force --namespace herald-system"))
         .contains("a second one");
 
-    assertOnlyHerald("metallb-system").contains("NET_ADMIN", "herald-frr:4.5.6");
+    assertOnlyHerald("metallb-system").contains("NET_ADMIN", "/run/herald-frr");
+    assertThat(kubectl(FRR_POD.replace("herald-system", "metallb-system")))
+        .contains("registry.invalid/herald-frr:10.3-1");
     assertThat(succeed("bin/installed-overlay").strip())
         .isEqualTo("overlays/metallb-system-bgp-node-rules");
 
@@ -692,6 +702,7 @@ class InstallIT {
     assertOnlyHerald("metallb-system")
         .contains("herald-frr:0.3.0")
         .doesNotContain("HERALD_NODE_RULES_ENABLED");
+    assertThat(kubectl("-n metallb-system get daemonsets -o name")).doesNotContain("frr");
   }
 
   @Test
@@ -766,9 +777,7 @@ class InstallIT {
 
     succeed("bin/install --bgp --image registry.invalid:5000/team/herald:4.5.6");
 
-    assertThat(kubectl(IMAGES).split(" "))
-        .containsOnly(
-            "registry.invalid:5000/team/herald:4.5.6",
-            "registry.invalid:5000/team/herald-frr:4.5.6");
+    assertThat(kubectl(IMAGES)).isEqualTo("registry.invalid:5000/team/herald:4.5.6");
+    assertThat(kubectl(FRR_POD)).contains("\"registry.invalid:5000/team/herald-frr:10.3-1\"");
   }
 }

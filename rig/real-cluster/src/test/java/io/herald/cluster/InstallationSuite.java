@@ -17,6 +17,7 @@ import org.junit.platform.suite.api.Suite;
   MarkingPermissionIT.class,
   ManualIT.class,
   RoutedServicesIT.class,
+  FrrPodsIT.class,
   UpgradePageIT.class,
   LoginIT.class,
   InstallerIT.class,

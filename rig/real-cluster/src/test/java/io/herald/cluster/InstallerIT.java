@@ -158,7 +158,8 @@ class InstallerIT {
     terminal.succeed(install + "--bgp --spread");
 
     terminal.succeed(install + "--no-bgp --no-node-rules");
-    assertThat(pods()).doesNotContain("zebra", "NET_ADMIN", "_ENABLED");
+    await()
+        .untilAsserted(() -> assertThat(pods()).doesNotContain("zebra", "NET_ADMIN", "_ENABLED"));
 
     terminal.succeed(install + "--spread");
     herald.kubectl("-n herald-system set env daemonset/speaker HERALD_SPREAD_ENABLED=false");

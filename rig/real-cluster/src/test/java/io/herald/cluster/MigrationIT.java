@@ -279,6 +279,7 @@ class MigrationIT {
                 .kubectl(
                     "-n metallb-system get daemonsets,deployments,frrconfigurations,validatingwebhookconfigurations -o name")
                 .lines())
+        .filteredOn(name -> !(bgp && name.equals("daemonset.apps/herald-frr")))
         .containsExactly("daemonset.apps/speaker", "frrconfiguration.frrk8s.metallb.io/users-own");
     herald.kubectl("-n metallb-system rollout status daemonset/speaker --timeout=180s");
 

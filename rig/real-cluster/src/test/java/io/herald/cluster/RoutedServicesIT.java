@@ -49,6 +49,8 @@ class RoutedServicesIT {
     unconfigure();
     herald.kubectl(
         "-n herald-system delete role,rolebinding herald-speaker-bgp --ignore-not-found");
+    herald.kubectl(
+        "-n herald-system delete daemonset herald-frr --ignore-not-found --cascade=foreground");
   }
 
   private void unconfigure() {
@@ -150,7 +152,16 @@ class RoutedServicesIT {
     return herald
         .cluster()
         .kubectl(
-            "-n", "herald-system", "exec", "ds/speaker", "-c", "bgpd", "--", "vtysh", "-c", command)
+            "-n",
+            "herald-system",
+            "exec",
+            "ds/herald-frr",
+            "-c",
+            "bgpd",
+            "--",
+            "vtysh",
+            "-c",
+            command)
         .orThrow("vtysh");
   }
 }

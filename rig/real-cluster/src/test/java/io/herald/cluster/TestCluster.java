@@ -116,6 +116,8 @@ public final class TestCluster implements AutoCloseable {
   void installAnew() {
     if (installed.isEmpty() || !installed().equals(installed)) {
       applyManifests(BASE);
+      kubectl(
+          "-n herald-system delete daemonset herald-frr --ignore-not-found --cascade=foreground");
       // Any running speakers belong to another test, and replacing them node by node would only
       // take longer.
       deleteSpeakers();

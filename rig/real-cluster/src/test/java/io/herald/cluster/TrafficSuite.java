@@ -23,6 +23,7 @@ import org.junit.platform.suite.api.Suite;
   EndedPodsIT.class,
   ApplicationUpdatesIT.class,
   InterruptionsIT.class,
+  DefaultInstallationsIT.class,
   MistakesIT.class,
   BadUpdateIT.class,
   OverlayIT.class,

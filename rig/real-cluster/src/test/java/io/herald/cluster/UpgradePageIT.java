@@ -27,13 +27,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Installs version 0.2.0 with BGP and spreading, and upgrades it with the commands of
+ * Installs version 0.8.0 with BGP and spreading, and upgrades it with the commands of
  * docs/upgrade.md while clients are connected. It then goes back in the same way.
  */
 @OnCluster(installed = false, nodes = 2)
 @LongRunning
 class UpgradePageIT {
-  private static final String COMMIT = "c4d2f7ad";
+  private static final String COMMIT = "d007cff0";
   private static final Manual PAGE = new Manual("docs/upgrade.md");
 
   /** Spread addresses: two on layer 2, and one behind the router. */
@@ -52,14 +52,14 @@ class UpgradePageIT {
   private static final String PREVIOUS =
       """
       source bin/.images
-      mkdir -p ../previous/cluster-bootstrap/target && cd ../previous
-      git -C '%s' archive %s bin commands/image docs manifests CHANGELOG.md pom.xml | tar -x
+      mkdir -p ../previous/image/target && cd ../previous
+      git -C '%s' archive %s bin image docs manifests CHANGELOG.md pom.xml | tar -x
       ln -s ../herald/rig/real-cluster .
-      name_archive '%s' cluster-bootstrap/target/herald-image.tar herald:0.2.0-dev
-      name_archive '%s' cluster-bootstrap/target/herald-frr-image.tar herald-frr:0.2.0
-      commands/image/manifests 0.2.0-dev
-      ln -sf /bin/true commands/image/commands
-      ln -sf /bin/true commands/image/sbom
+      name_archive '%s' image/target/herald-image.tar herald:0.8.0-dev
+      name_archive '%s' image/target/herald-frr-image.tar herald-frr:0.8.0
+      image/manifests 0.8.0-dev
+      ln -sf /bin/true image/commands
+      ln -sf /bin/true image/sbom
       """;
 
   private static final String BGP =
@@ -103,15 +103,15 @@ class UpgradePageIT {
         PAGE.script("Upgrade with Helm"),
         "helm rollback herald -n herald-system"),
     RELEASE_SCRIPT(
-        "bin/install --bgp --spread --image registry.example/team/herald:0.2.0",
+        "bin/install --bgp --spread --image registry.example/team/herald:0.8.0",
         "bin/install --image registry.example/team/herald:1.2.3",
-        "bin/install --from ../previous --image registry.example/team/herald:0.2.0"),
+        "bin/install --from ../previous --image registry.example/team/herald:0.8.0"),
     RELEASE_KUBECTL(
         "kubectl apply -f herald-bgp-spread.yaml",
         new Manual("docs/releases.md").script("Upgrade a release with kubectl"),
         "kubectl apply -f ../previous/$(sh installed-overlay --file) -f ../previous/keep-pools.yaml -f ../previous/withdraw-dead-endpoints.yaml"),
     RELEASE_HELM(
-        HELM_INSTALL + "herald-0.2.0.tgz",
+        HELM_INSTALL + "herald-0.8.0.tgz",
         new Manual("docs/releases.md").script("Upgrade a release with Helm"),
         "helm rollback herald -n herald-system");
 
@@ -196,7 +196,7 @@ class UpgradePageIT {
       type(way, "cd ../previous && " + way.install);
       createServices();
       var before = images();
-      assertThat(before).allMatch(image -> image.contains(":0.2.0"));
+      assertThat(before).allMatch(image -> image.contains(":0.8.0"));
 
       follow(way, "upgrade", way.upgrade);
       // The images are compared as sets, because the number of FRR's containers depends on the
@@ -205,7 +205,13 @@ class UpgradePageIT {
           .hasSameSizeAs(Set.copyOf(before))
           .doesNotContainAnyElementsOf(before);
 
-      follow(way, "go back", way.goBack);
+      // The page has a command before and two after going back, which the installer does not need.
+      var frr = PAGE.script("Go back with BGP").lines().toList();
+      boolean byHand = way.overlay().equals("bgp-spread") && !way.goBack.contains("bin/install --");
+      follow(
+          way,
+          "go back",
+          byHand ? String.join("\n", frr.get(0), way.goBack, frr.get(1), frr.get(2)) : way.goBack);
       assertThat(images()).isEqualTo(before);
     }
   }
@@ -214,7 +220,7 @@ class UpgradePageIT {
   private void releaseBothVersions() throws IOException {
     terminal.succeed(
         registry.adapt(
-            "../previous/bin/release 0.2.0 --built --registry registry.example/team"
+            "../previous/bin/release 0.8.0 --built --registry registry.example/team"
                 + " --to \"$PWD/target/previous\""));
     registry.release(terminal);
     for (var release : List.of("previous", "release")) {
@@ -264,11 +270,8 @@ class UpgradePageIT {
   }
 
   private List<String> images() {
-    return herald
-        .api()
-        .get("/apis/apps/v1/namespaces/herald-system/daemonsets/speaker")
-        .orElseThrow()
-        .path("spec")
-        .findValuesAsText("image");
+    return herald.api().list("/apis/apps/v1/namespaces/herald-system/daemonsets").stream()
+        .flatMap(daemonSet -> daemonSet.path("spec").findValuesAsText("image").stream())
+        .toList();
   }
 }

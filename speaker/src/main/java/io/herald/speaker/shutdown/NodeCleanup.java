@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Normally all of them stay, so that traffic continues until the next speaker starts. If the
  * node is shutting down, it withdraws the routes that other nodes advertise too. If no new speaker
- * will start on the node, all routes and rules are removed. The rules are also removed if the next
- * speaker is configured to run without them.
+ * will start on the node, all routes and rules are removed. Each of the two is also removed if the
+ * next speaker is configured to run without it.
  *
  * <p>If the speaker cannot find out whether a new one will start on its node, it leaves the routes
  * and the rules in place.
@@ -33,7 +33,7 @@ public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, 
     }
     // Ask the API server in parallel whether a new speaker will start on this node, and why this
     // one is stopping. Both answers decide which BGP routes to withdraw, which must happen before
-    // the pod's FRR containers stop, a few seconds from now.
+    // FRR's pod stops, which may be a few seconds from now.
     return CompletableFuture.supplyAsync(
             this::removeUnlessInherited, task -> Threads.start("herald-cleanup", task))
         .thenCombine(reason.thenAccept(this::handOverRoutes), (done, handedOver) -> done);
@@ -53,7 +53,13 @@ public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, 
             .log("no new speaker will start on this node: removing its BGP routes and node rules");
         bgp.ifPresent(NodeBgp::leave);
         nodeRules.ifPresent(NodeRules::stopAndDelete);
-      } else if (nodeRules.isPresent() && StopCause.turnsNodeRulesOff(settings)) {
+        return Done.getInstance();
+      }
+      if (bgp.isPresent() && StopCause.abandonsFrr(settings)) {
+        log.info("the next speaker does not use this FRR: removing its BGP routes");
+        bgp.get().leave();
+      }
+      if (nodeRules.isPresent() && StopCause.turnsNodeRulesOff(settings)) {
         log.info("the next speaker runs without the node rules: removing them");
         nodeRules.get().stopAndDelete();
       }

@@ -102,6 +102,11 @@ final class StopCause {
     return speakers(settings).turnsNodeRulesOff();
   }
 
+  /** Returns whether the next speaker on this node will not use this speaker's FRR. */
+  static boolean abandonsFrr(Settings settings) throws IOException {
+    return speakers(settings).abandonsFrr(settings.bgp().frrSockets());
+  }
+
   private static SpeakerDaemonSet speakers(Settings settings) throws IOException {
     return new SpeakerDaemonSet(
         ServiceAccountClient.ofPod(System.getenv()),

@@ -161,7 +161,7 @@ public final class TrialChecks {
             router.report(), router.nodeRouting().peers().stream().map(p -> p.name()).toList());
     // The BGP peers may not have arrived from the allocator yet.
     own.putIfAbsent(Kind.BGP.part(), PartState.STARTS);
-    // Look for the socket of the FRR in this pod, because a node without BGP peers reports no
+    // Look for the socket of Herald's own FRR, because a node without BGP peers reports no
     // problem with FRR.
     Path socket = Path.of(settings.bgp().frrSockets(), "bgpd.vty");
     if (settings.bgp().exclusive() && !Files.exists(socket)) {
@@ -172,7 +172,7 @@ public final class TrialChecks {
 
   /**
    * Returns the parts that the last reports of a stopped speaker show. A problem with FRR is left
-   * out, because the pod's FRR may have stopped before the speaker.
+   * out, because FRR may have stopped before the speaker.
    */
   static Map<SpeakerPart, PartState> ofReports(
       SpeakerReport speaker, Optional<RouterReport> router) {

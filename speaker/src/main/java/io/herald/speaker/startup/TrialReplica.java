@@ -59,7 +59,7 @@ public final class TrialReplica {
       ActorRef<ReplicaWriter.Command<TrialRecord>> actor, CoordinatedShutdown shutdown) {
     writer =
         next -> {
-          // The pod's FRR stops with the speaker, and that must not count as a fault of the node.
+          // What stops together with the speaker must not count as a fault of the node.
           if (shutdown.getShutdownReason().isEmpty()) {
             actor.tell(new ReplicaWriter.Write<>(Optional.of(next)));
           }

@@ -70,7 +70,7 @@ public final class ClusterProblems {
     List<Problem> found =
         Stream.concat(
                 all.adjustedForUpdate(),
-                speakers.answering().stream().flatMap(all.rollout::problemsOf))
+                speakers.answering().stream().flatMap(view -> view.problems().stream()))
             .toList();
     Set<String> explained =
         found.stream()

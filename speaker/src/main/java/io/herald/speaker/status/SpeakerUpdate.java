@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Finds the nodes whose speaker is being replaced, as in a rolling update, and hides or downgrades
@@ -28,12 +27,6 @@ public final class SpeakerUpdate {
           ProblemCode.NO_ALLOCATOR.label(),
           ProblemCode.CLUSTER_SPLIT.label(),
           ProblemCode.PORT_BLOCKED.label());
-
-  /**
-   * The codes of the BGP problems that a speaker reports while the FRR in its pod starts or stops.
-   */
-  private static final Set<String> ROUTER_SYMPTOMS =
-      Set.of(ProblemCode.SESSION_DOWN.label(), ProblemCode.ROUTER_FAILED.label());
 
   /** The nodes whose speaker is being replaced, with no sign of trouble. */
   private final SortedSet<String> updating = new TreeSet<>();
@@ -100,17 +93,6 @@ public final class SpeakerUpdate {
     return SYMPTOMS.contains(problem.code()) && concerns(problem, updating)
         ? Optional.empty()
         : Optional.of(problem.warningIf(concerns(problem, possiblyUpdating)));
-  }
-
-  /**
-   * Returns the problems that a speaker reports. While that speaker is being replaced, its BGP
-   * problems are left out, because its FRR restarts with it.
-   */
-  Stream<Problem> problemsOf(SpeakerView view) {
-    return view.problems().stream()
-        .filter(
-            problem ->
-                !updating.contains(view.node()) || !ROUTER_SYMPTOMS.contains(problem.code()));
   }
 
   private static boolean concerns(Problem problem, Set<String> nodes) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -102,8 +103,10 @@ class ScriptsTest {
     var version = all("\n  <version>(.*)-SNAPSHOT", "pom.xml").get(0);
 
     assertThat(all("image: herald:(.*)", "manifests/base/daemonset.yaml")).containsOnly(version);
-    assertThat(all("image: herald-frr:(.*)", "manifests/components/frr-sidecar/frr.yaml"))
-        .containsOnly(version);
+    // FRR's image has a version of its own, so that a new Herald does not replace FRR's pods.
+    assertThat(Set.copyOf(all("image: herald-frr:(.*)", "manifests/components/frr/daemonset.yaml")))
+        .hasSize(1)
+        .doesNotContain(version);
     assertThat(all("\n(?:appV|v)ersion: (.*)", "manifests/chart/Chart.yaml")).containsOnly(version);
     assertThat(all("<image>herald:(.*)</image>", "image/pom.xml")).containsOnly(version);
     assertThat(all("\n## (\\d.*)", "CHANGELOG.md")).startsWith(version);

@@ -132,6 +132,25 @@ class SpeakerSetTest {
     assertThat(speakers.turnsNodeRulesOff()).isEqualTo(off);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "`env`: [{`name`: `HERALD_BGP_FRR_SOCKETS`, `value`: `/run/frr/`}]       | false",
+        "`env`: [{`name`: `HERALD_BGP_FRR_SOCKETS`, `valueFrom`: {}}]            | false",
+        "`env`: [{`name`: `HERALD_BGP_FRR_SOCKETS`, `value`: `/run/herald-frr`}] | true",
+        "`env`: [{`name`: `HERALD_BGP_FRR_SOCKETS`}]                             | true",
+        "`volumeMounts`: [{`mountPath`: `/run/herald`}]                          | true",
+        "`volumeMounts`: [{`mountPath`: `/run`}]                                 | false",
+        "`volumeMounts`: [{`mountPath`: `/var/run/frr`}]                         | false",
+      })
+  void frrIsAbandoned_onlyIfTheNextSpeakerCannotUseIt(String fields, boolean abandoned)
+      throws IOException {
+    answers.put(SETS, set("{}", "{`containers`: [{`name`: `speaker`, %s}]}".formatted(fields)));
+
+    assertThat(speakers.abandonsFrr("/run/frr")).isEqualTo(abandoned);
+  }
+
   private static String set(String metadata, String pod) {
     return "{`items`: [{`metadata`: %s, `spec`: {`template`: {`spec`: %s}}}]}"
         .formatted(metadata, pod)

@@ -1,0 +1,33 @@
+package io.herald.commands.install;
+
+import io.herald.kubernetes.access.Tree;
+import io.herald.speaker.status.SpeakerPod;
+
+/** One of Herald's two DaemonSets. */
+enum Workload {
+  SPEAKERS("speaker", SpeakerPod.LABELS, "speaker"),
+  FRR("herald-frr", "app.kubernetes.io/name=herald-frr", "FRR pod");
+
+  final String objectName;
+
+  /** The label selector for its pods and its ControllerRevisions. */
+  final String selector;
+
+  /** What messages call one of its pods. */
+  final String pod;
+
+  Workload(String objectName, String selector, String pod) {
+    this.objectName = objectName;
+    this.selector = selector;
+    this.pod = pod;
+  }
+
+  String path(String namespace) {
+    return "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + objectName;
+  }
+
+  boolean is(Tree object) {
+    return object.text("kind").equals("DaemonSet")
+        && object.at("metadata").text("name").equals(objectName);
+  }
+}
