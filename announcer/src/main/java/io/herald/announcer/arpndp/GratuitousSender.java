@@ -53,6 +53,9 @@ public final class GratuitousSender {
    */
   private static final int REPEATS_PER_SECOND = 10_000;
 
+  /** The time that a client gets to reply before it is asked again. */
+  private static final long REPLY_TIME = 50 * MILLI;
+
   private record Key(IpAddress address, FramePort port) {}
 
   /** The progress of one address through the {@link AnnouncementSchedule} on one interface. */
@@ -64,6 +67,7 @@ public final class GratuitousSender {
     final long start;
     int step;
     long due;
+    long askedAt;
     boolean cancelled;
     @Nullable List<ClientCache.Client> unconfirmed;
 
@@ -294,7 +298,12 @@ public final class GratuitousSender {
       next.step = AnnouncementSchedule.after(next.steps, next.step, (now - next.start) / MILLI);
     }
     if (!next.isRefreshing()) {
-      next.due = next.start + next.steps.get(next.step).atMillis() * MILLI;
+      AnnouncementSchedule.Step step = next.steps.get(next.step);
+      next.due = next.start + step.atMillis() * MILLI;
+      // Steps that were delayed would otherwise ask a client again before it could reply.
+      if (step.clients() && next.unconfirmed != null && !next.unconfirmed.isEmpty()) {
+        next.due = Math.max(next.due, next.askedAt + REPLY_TIME);
+      }
     } else {
       next.due = now + (long) (refreshNanos * (0.75 + 0.5 * jitter.nextDouble()));
       if (!refreshing) {
@@ -353,6 +362,7 @@ public final class GratuitousSender {
     }
     if (step.clients()) {
       frames += askClients(series, room - frames);
+      series.askedAt = now;
     }
     return frames;
   }

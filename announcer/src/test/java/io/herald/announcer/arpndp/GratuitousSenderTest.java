@@ -116,7 +116,7 @@ class GratuitousSenderTest {
         .containsExactly(0L);
     // The step at 200 ms has to wait, because the ARP budget of the first second is used up.
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, SILENT)))
-        .containsExactly(0L, 50L, 1100L, 1100L);
+        .containsExactly(0L, 50L, 1100L, 1150L);
     assertThat(answer.stats().clientUpdatesSent()).isEqualTo(5);
     assertThat(answer.awaitsClientReplies).isFalse();
   }

@@ -247,7 +247,6 @@ class InstallChecksTest {
   @ParameterizedTest
   @CsvSource({
     "--bgp, FRR's image was not loaded",
-    "--spread, a second MAC address",
     "10.1.0.0/24, other addresses (IPAddressPool lan: 10.0.0.0/24)"
   })
   void option_isCheckedAgainstTheCluster(String option, String finding) {

@@ -1,6 +1,7 @@
 package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.herald.cluster.onepod.Clients;
 import io.herald.cluster.onepod.OnePod;
