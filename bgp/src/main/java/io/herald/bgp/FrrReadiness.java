@@ -31,11 +31,28 @@ final class FrrReadiness {
     reachedPeers = sockets.resolve("reached-peers");
   }
 
+  /**
+   * Handles the time in which this node's peers are unknown. In a new installation, that lasts
+   * until the operator creates a pool.
+   */
+  void observeUnknownPeers() {
+    try {
+      if (!Files.exists(ready) && reachedPeers().isEmpty()) {
+        Files.createFile(ready);
+      }
+    } catch (IOException e) {
+      log.debug("cannot mark FRR as ready", e);
+    }
+  }
+
+  private Set<String> reachedPeers() throws IOException {
+    return Files.exists(reachedPeers) ? Set.copyOf(Files.readAllLines(reachedPeers)) : Set.of();
+  }
+
   /** Takes the sessions that FRR has just reported, one for each peer of this node. */
   void observe(List<Session> sessions) {
     try {
-      Set<String> before =
-          Files.exists(reachedPeers) ? Set.copyOf(Files.readAllLines(reachedPeers)) : Set.of();
+      Set<String> before = reachedPeers();
       Set<String> reached = new TreeSet<>();
       boolean restored = true;
       for (Session session : sessions) {

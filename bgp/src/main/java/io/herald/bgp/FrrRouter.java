@@ -190,6 +190,8 @@ public final class FrrRouter implements Router {
     try {
       if (phase != Phase.WAITING_FOR_ROUTING) {
         reconcileAndPoll(latest);
+      } else if (settings.exclusive()) {
+        readiness.observeUnknownPeers();
       }
     } catch (IOException e) {
       if (e instanceof SocketTimeoutException) {

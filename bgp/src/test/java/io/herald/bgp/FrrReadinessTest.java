@@ -45,6 +45,18 @@ class FrrReadinessTest {
     assertThat(Files.exists(folder.resolve("ready"))).isEqualTo(ready);
   }
 
+  @ParameterizedTest
+  @CsvSource({"a-, true", "a+, false"})
+  void newPod_waitsForTheAllocator_onlyIfTheNodeHasHadASession(String before, boolean ready)
+      throws IOException {
+    new FrrReadiness(folder).observe(sessions(before));
+    Files.delete(folder.resolve("ready"));
+
+    new FrrReadiness(folder).observeUnknownPeers();
+
+    assertThat(Files.exists(folder.resolve("ready"))).isEqualTo(ready);
+  }
+
   private static List<Session> sessions(String words) {
     return Pattern.compile("(\\w)([+-])")
         .matcher(words)
