@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -37,12 +38,7 @@ final class ClusterStore {
 
   final KindCache<ServiceKey, Service> services = cache((key, from, to) -> changed(false));
 
-  final KindCache<ServiceKey, Slice> slices =
-      cache(
-          (key, from, to) -> {
-            endpoints.onChange(key, from, to);
-            changed(false);
-          });
+  final KindCache<ServiceKey, Slice> slices = cache(this::onSlice);
 
   final KindCache<String, Node> nodes = cache(this::onNode);
 
@@ -78,6 +74,27 @@ final class ClusterStore {
 
   private <K, V> KindCache<K, V> cache(KindCache.Listener<K, V> listener) {
     return new KindCache<>(lock, listener, this::onPresence);
+  }
+
+  /**
+   * Updates a Service's endpoints. A slice of an ordinary Service causes no snapshot, and waits for
+   * the next one, because most pods that change in a cluster are not behind a load balancer.
+   */
+  private void onSlice(ServiceKey name, @Nullable Slice from, @Nullable Slice to) {
+    endpoints.onChange(name, from, to);
+    if (Stream.of(from, to)
+        .filter(Objects::nonNull)
+        .flatMap(slice -> slice.service().stream())
+        // A snapshot also frees what the index holds for a Service that does not exist.
+        .anyMatch(key -> !services.has(key) || needsEndpoints(key))) {
+      changed(false);
+    }
+  }
+
+  private boolean needsEndpoints(ServiceKey key) {
+    Service service = services.value(key);
+    return key.equals(ServiceKey.API_SERVER)
+        || (service != null && (service.loadBalancer() || !service.externalIps().isEmpty()));
   }
 
   private void onNode(String name, @Nullable Node from, @Nullable Node to) {
@@ -153,9 +170,7 @@ final class ClusterStore {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      Service service = services.value(key);
-      return key.equals(ServiceKey.API_SERVER)
-          || (service != null && (service.loadBalancer() || !service.externalIps().isEmpty()));
+      return needsEndpoints(key);
     }
   }
 

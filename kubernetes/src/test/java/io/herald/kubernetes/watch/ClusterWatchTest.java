@@ -126,6 +126,27 @@ class ClusterWatchTest {
   }
 
   @Test
+  void podsOfAnOrdinaryService_causeNoSnapshot_untilItBecomesALoadBalancer() throws Exception {
+    server.put(
+        Objects.SERVICES + "nginx", Objects.service("nginx").replace("LoadBalancer", "ClusterIP"));
+    server.put(Objects.SERVICES + "last", Objects.service("last"));
+    List.of("a", "b").forEach(node -> server.put(Objects.NODES + node, Objects.node(node)));
+    watch(quick());
+    listener.await(s -> s.services().size() == 2);
+    awaitAllWatching();
+
+    server.put(Objects.SLICES + "nginx-1", Objects.slice("nginx-1", "nginx", "a"));
+    Awaitility.await()
+        .during(Duration.ofMillis(300))
+        .until(() -> !listener.last().endpointsOf(NGINX).anyServing());
+
+    server.put(Objects.SERVICES + "nginx", Objects.service("nginx"));
+    listener.await(s -> s.endpointsOf(NGINX).servingNodes().equals(Set.of("a")));
+    server.put(Objects.SLICES + "nginx-1", Objects.slice("nginx-1", "nginx", "b"));
+    listener.await(s -> s.endpointsOf(NGINX).servingNodes().equals(Set.of("b")));
+  }
+
+  @Test
   void snapshot_whileOneKindCannotBeListed_isHeldBack() throws Exception {
     server.interceptor =
         request -> request.path().endsWith("/nodes") ? Answer.status(500, "etcd") : null;
