@@ -148,6 +148,7 @@ final class ManifestsTest {
                                 || file.matches("base/[^/]*")
                                 || file.startsWith("base/dead-endpoints/")
                                 || file.startsWith("openshift/")
+                                || file.equals("components/frr/daemonset.yaml")
                                 || file.startsWith("components/bgp/role"))
                     .filter(file -> !file.equals("base/namespace.yaml"))
                     .toList()));
