@@ -409,11 +409,11 @@ class InstallIT {
     succeed("bin/install --bgp " + RANGE + " fd00::/120");
     succeed("bin/load --built --registry registry.invalid --bgp");
     kubectl("-n herald-system set resources daemonset/herald-frr -c bgpd --limits=memory=1Gi");
-    succeed("bin/install --tolerate frr");
+    succeed("bin/install --tolerate rack");
 
     assertThat(kubectl(IMAGES)).isEqualTo("registry.invalid/herald:1.2.3");
     var frr = kubectl(FRR_POD);
-    assertThat(frr).contains("registry.invalid/herald-frr:10.3-1-", "1Gi", "\"key\":\"frr\"");
+    assertThat(frr).contains("registry.invalid/herald-frr:10.3-1-", "1Gi", "\"key\":\"rack\"");
     succeed("bin/install --no-spread");
     succeed("bin/install --spread");
     assertThat(kubectl(FRR_POD)).isEqualTo(frr);
@@ -516,6 +516,7 @@ class InstallIT {
         kubectl config set-context a --cluster=a && kubectl config use-context a
         copy/%s
         """;
+    kubectl("delete validatingadmissionpolicybinding herald-keep-pools");
 
     assertThat(terminal.succeed(proxied.formatted(INSTALL_IMAGE)))
         .contains("/k8s/clusters/a", "herald-keep-pools");

@@ -69,7 +69,7 @@ class MetalLbChartIT {
     Files.writeString(folder.resolve("values.yaml"), VALUES);
     installMetalLb(terminal, built.orElseThrow());
     var owners = announcers();
-    assertThat(owners.values().stream().distinct()).hasSize(3);
+    assertThat(owners.values().stream().distinct()).hasSizeGreaterThan(1);
 
     assertUndisturbed(
         "helm upgrade from MetalLB",

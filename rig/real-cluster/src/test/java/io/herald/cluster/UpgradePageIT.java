@@ -54,7 +54,7 @@ class UpgradePageIT {
       source bin/.images
       mkdir -p ../previous/image/target && cd ../previous
       git -C '%s' archive %s bin image docs manifests CHANGELOG.md pom.xml | tar -x
-      ln -s ../herald/rig/real-cluster .
+      ln -s ../herald/rig . && ln -sf ../../herald/bin/cluster bin/
       name_archive '%s' image/target/herald-image.tar herald:0.8.0-dev
       name_archive '%s' image/target/herald-frr-image.tar herald-frr:0.8.0
       image/manifests 0.8.0-dev
