@@ -11,7 +11,6 @@ import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,9 +72,19 @@ class MetalLbChartIT {
 
     assertUndisturbed(
         "helm upgrade from MetalLB",
+        owners,
         () -> {
-          terminal.succeed(PAGE.script("With Helm"));
+          var commands = PAGE.script("With Helm").lines().toList();
+          terminal.succeed(commands.get(0));
+          TestCluster.poll(
+              "MetalLB's speakers to end",
+              () ->
+                  Optional.of(herald.kubectl("-n metallb-system get pods -o name"))
+                      .filter(pods -> !pods.contains("metallb-speaker")));
+          long ended = System.nanoTime();
+          terminal.succeed(commands.get(1));
           assertThat(announcers()).isEqualTo(owners);
+          assertThat(claimedByOthers(owners, ended)).as("moved by Herald").isEmpty();
         });
     assertThat(herald.kubectl("-n metallb-system get serviceaccounts -o name").lines())
         .containsExactly("serviceaccount/default", "serviceaccount/speaker");
@@ -88,6 +97,7 @@ class MetalLbChartIT {
 
     assertUndisturbed(
         "helm rollback to MetalLB",
+        owners,
         () -> {
           terminal.succeed(PAGE.script("Going back"));
           herald.kubectl(
@@ -125,12 +135,37 @@ class MetalLbChartIT {
     return nodes;
   }
 
-  private void assertUndisturbed(String what, Runnable change) throws IOException {
-    var held = new ArrayList<HeldConnections>();
+  /** Returns the addresses that the client has seen another node than their owner announce. */
+  private List<String> claimedByOthers(Map<String, String> owners, long since) {
+    return herald.cluster().client().firstClaims(since).stream()
+        .filter(claim -> owners.containsKey(claim.address()))
+        .filter(
+            claim ->
+                !claim
+                    .mac()
+                    .equals(
+                        herald
+                            .cluster()
+                            .node(owners.get(claim.address()))
+                            .host()
+                            .addresses()
+                            .mac()))
+        .map(claim -> claim.address())
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * MetalLB's speakers stop and start at slightly different times, and those that run meanwhile
+   * take the others' addresses. That can cut connections, as each update of MetalLB does.
+   */
+  private void assertUndisturbed(String what, Map<String, String> owners, Runnable change)
+      throws IOException {
+    var held = new TreeMap<String, HeldConnections>();
     try (var opened = new Opened()) {
-      for (var name : SERVICES.subList(0, 4)) {
+      for (var address : owners.keySet()) {
         var client = herald.cluster().clientHost();
-        held.add(opened.add(HeldConnections.open(client, herald.awaitAddress(name), 80)));
+        held.put(address, opened.add(HeldConnections.open(client, address, 80)));
       }
       var requests =
           opened.add(
@@ -139,11 +174,17 @@ class MetalLbChartIT {
                   .client()
                   .start(ProbeSpec.tcp(herald.awaitAddress("web"), 80).every(100).timeout(950)));
 
+      long begun = System.nanoTime();
       change.run();
 
       var result = requests.stop();
-      Figures.print(what, "%d of %d requests failed".formatted(result.lost(), result.sent()));
-      assertThat(held).extracting(HeldConnections::cut).containsOnly(0L);
+      var moved = claimedByOthers(owners, begun);
+      var cut = held.keySet().stream().filter(address -> held.get(address).cut() > 0).toList();
+      Figures.print(
+          what,
+          "%d of %d requests failed; other nodes announced %s; connections to %s were cut"
+              .formatted(result.lost(), result.sent(), moved, cut));
+      assertThat(cut).isSubsetOf(moved);
     }
   }
 }
