@@ -74,7 +74,8 @@ class MetalLbChartIT {
         "helm upgrade from MetalLB",
         owners,
         () -> {
-          var commands = PAGE.script("With Helm").lines().toList();
+          var commands =
+              PAGE.commands("With Helm").stream().map(command -> command.text()).toList();
           terminal.succeed(commands.get(0));
           TestCluster.poll(
               "MetalLB's speakers to end",

@@ -206,12 +206,14 @@ class UpgradePageIT {
           .doesNotContainAnyElementsOf(before);
 
       // The page has a command before and two after going back, which the installer does not need.
-      var frr = PAGE.script("Go back with BGP").lines().toList();
+      var frr = PAGE.commands("Go back with BGP").stream().map(command -> command.text()).toList();
       boolean byHand = way.overlay().equals("bgp-spread") && !way.goBack.contains("bin/install --");
       follow(
           way,
           "go back",
-          byHand ? String.join("\n", frr.get(0), way.goBack, frr.get(1), frr.get(2)) : way.goBack);
+          byHand
+              ? String.join("\n", "set -e", frr.get(0), way.goBack, frr.get(1), frr.get(2))
+              : way.goBack);
       assertThat(images()).isEqualTo(before);
     }
   }
