@@ -1,6 +1,6 @@
 {{- /*
 Applies the values to FRR's DaemonSet in place. The argument is a dict of .object, .speakers (the speakers' final DaemonSet)
-and .Values. FRR's pods take only what they need to run on the speakers' nodes, because any change resets the BGP sessions.
+and .Values. FRR's pods copy from the speakers only what they need to run on the same nodes, because any change resets the BGP sessions.
 */ -}}
 {{- define "herald.frr" -}}
 {{- $pod := .object.spec.template.spec }}

@@ -32,8 +32,8 @@ final class FrrReadiness {
   }
 
   /**
-   * Handles the time in which this node's peers are unknown. In a new installation, that lasts
-   * until the operator creates a pool.
+   * Marks FRR as ready if this node has never had a session. The allocator publishes no peers until
+   * there is a pool, so a new installation would otherwise wait for ever.
    */
   void observeUnknownPeers() {
     try {

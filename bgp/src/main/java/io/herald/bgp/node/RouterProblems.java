@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 public final class RouterProblems implements Supplier<List<Problem>> {
 
   /**
-   * The time after the speaker's start during which no BGP problem is reported. FRR starts together
-   * with the speaker, so its sessions are down for some seconds in every update.
+   * The time after the speaker's start during which no BGP problem is reported. FRR may have
+   * started together with the speaker, as after a reboot, and its sessions then need some seconds.
    */
   private static final Duration NORMAL_START = Duration.ofSeconds(20);
 
@@ -81,6 +81,6 @@ public final class RouterProblems implements Supplier<List<Problem>> {
                 ProblemCode.ROUTER_FAILED,
                 node,
                 "BGP is not fully configured: " + cause,
-                "correct what the message names; FRR logs its reasons in the container bgpd of this node's speaker pod, or on the node if it runs there"));
+                "correct what the message names; FRR logs its reasons in the container bgpd of this node's pod of herald-frr, or on the node if it runs there"));
   }
 }

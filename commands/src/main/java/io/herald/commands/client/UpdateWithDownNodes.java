@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A rolling update of the speakers while nodes are down. Kubernetes counts the pods of those nodes
+ * A rolling update of a DaemonSet while nodes are down. Kubernetes counts the pods of those nodes
  * as unavailable, so it replaces no working speaker. This record decides which pod can be deleted
  * to continue the update. It does no I/O.
  *
- * @param pods the speakers' pods, of any revision
+ * @param pods its pods, of any revision
  * @param down the nodes that are not ready
  * @param revisions the DaemonSet's ControllerRevisions, or none if the user may not list them
  */
@@ -132,8 +132,20 @@ public record UpdateWithDownNodes(
     return PodList.Pod.of(pod.json());
   }
 
+  /** Returns a pod's node. Until the pod is scheduled, only its affinity names that node. */
   private static String node(Tree pod) {
-    return pod.at("spec").text("nodeName");
+    Tree spec = pod.at("spec");
+    if (spec.has("nodeName")) {
+      return spec.text("nodeName");
+    }
+    return spec
+        .at("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+        .objects("nodeSelectorTerms")
+        .stream()
+        .flatMap(term -> term.objects("matchFields").stream())
+        .flatMap(field -> field.texts("values").stream())
+        .findFirst()
+        .orElse("");
   }
 
   private static String label(Tree object, String name) {

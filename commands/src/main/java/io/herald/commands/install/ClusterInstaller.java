@@ -117,11 +117,7 @@ final class ClusterInstaller {
       }
       apply(saved, admitted);
       print.accept("waiting for the speakers");
-      rollout = await(Workload.SPEAKERS, working.isPresent(), options.force);
-      if (plan.frr().isPresent()) {
-        print.accept("waiting for FRR");
-        await(Workload.FRR, working.isPresent(), options.force);
-      }
+      rollout = awaitRollouts(working.isPresent());
     } catch (IOException e) {
       if (interrupted || e instanceof InterruptedIOException) {
         throw new InstallException("interrupted: " + state);
@@ -142,9 +138,31 @@ final class ClusterInstaller {
     }
   }
 
-  private RolloutState await(Workload workload, boolean replacing, boolean skipDownNodes)
-      throws IOException {
-    return new RolloutWatch(client, workload, print, replacing, skipDownNodes).await();
+  /** Waits for the speakers, and for FRR if its pods change. Returns the state of the speakers. */
+  private RolloutState awaitRollouts(boolean replacing) throws IOException {
+    Optional<RolloutWatch> frr =
+        isFrrRollingOut()
+            ? Optional.of(new RolloutWatch(client, Workload.FRR, print, replacing, options.force))
+            : Optional.empty();
+    RolloutState speakers =
+        new RolloutWatch(client, Workload.SPEAKERS, print, replacing, options.force).await(frr);
+    if (frr.isPresent()) {
+      print.accept("waiting for FRR");
+      frr.get().await(Optional.empty());
+    }
+    return speakers;
+  }
+
+  /** An unchanged pod of FRR may be waiting for a router, which is no fault of this upgrade. */
+  private boolean isFrrRollingOut() throws AccessException {
+    if (plan.frr().isEmpty()) {
+      return false;
+    }
+    Tree before = facts.installedFrr().orElse(Tree.EMPTY);
+    Tree now = client.cluster().get(Workload.FRR.path(facts.namespace()));
+    return !now.at("spec", "template").equals(before.at("spec", "template"))
+        || before.at("status").number("updatedNumberScheduled")
+            < before.at("status").number("desiredNumberScheduled");
   }
 
   /** Runs every check, and returns whether the test of admission was conclusive. */
@@ -400,12 +418,10 @@ final class ClusterInstaller {
           .patch(
               ObjectNames.path(plan.manifest()),
               Map.of("spec", Map.of("updateStrategy", updateStrategy(before))));
-      await(Workload.SPEAKERS, false, true);
+      new RolloutWatch(client, Workload.SPEAKERS, print, false, true).await(Optional.empty());
       // A new DaemonSet for FRR is deleted last, because the updated speakers' routes depend on it.
       if (facts.installedFrr().isEmpty()) {
         writer.deleteFrr(facts.namespace());
-      } else {
-        await(Workload.FRR, false, true);
       }
     } catch (IOException e) {
       return "the upgrade has failed, and so has undoing it (" + e.getMessage() + "); " + UNDO;

@@ -70,19 +70,16 @@ final class RolloutWatch {
   /**
    * Returns the final state once all pods are ready, except those of skipped nodes.
    *
-   * @throws InstallException if the rollout has stopped
+   * @param concurrent another rollout whose failure ends the wait too
+   * @throws InstallException if either rollout has stopped
    */
-  RolloutState await() throws IOException {
+  RolloutState await(Optional<RolloutWatch> concurrent) throws IOException {
     String hint = "";
+    progressed = Instant.now();
     while (!hasPassed(progressed, NO_PROGRESS)) {
       try {
         UpdateWithDownNodes update = read();
-        RolloutState state =
-            new RolloutState(
-                update.daemonSet(),
-                update.pods().stream()
-                    .filter(pod -> !update.down().contains(pod.at("spec").text("nodeName")))
-                    .toList());
+        RolloutState state = stateOf(update);
         if (state.isComplete() || update.isCompleteOnRunningNodes()) {
           for (String node : update.absentNodes()) {
             print.accept(
@@ -91,6 +88,9 @@ final class RolloutWatch {
           return state;
         }
         replace(update.next());
+        if (concurrent.isPresent()) {
+          concurrent.get().examine(stateOf(concurrent.get().read()));
+        }
         examine(state);
         hint = "see kubectl -n " + client.namespace() + " get events, and kubectl herald doctor";
       } catch (AccessException e) {
@@ -100,6 +100,14 @@ final class RolloutWatch {
       pause();
     }
     throw new InstallException("no progress for " + NO_PROGRESS.toMinutes() + " minutes; " + hint);
+  }
+
+  private static RolloutState stateOf(UpdateWithDownNodes update) {
+    return new RolloutState(
+        update.daemonSet(),
+        update.pods().stream()
+            .filter(pod -> !update.down().contains(pod.at("spec").text("nodeName")))
+            .toList());
   }
 
   static void pause() throws InterruptedIOException {

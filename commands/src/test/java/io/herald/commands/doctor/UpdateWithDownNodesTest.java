@@ -16,10 +16,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests an update on the nodes a, b and c, whose pods were created in that order. A pod is written
- * as its revision, followed by "?" if it is not ready and by "x" if it is being deleted. The
- * revision "back" is the current one from an earlier generation, as after a rollback.
+ * as its revision, followed by "?" if it is not ready, by "!" if it is not scheduled, and by "x" if
+ * it is being deleted. The revision "back" is the current one from an earlier generation, as after
+ * a rollback.
  */
 class UpdateWithDownNodesTest {
+
+  private static final String UNSCHEDULED =
+      "'affinity': {'nodeAffinity': {'requiredDuringSchedulingIgnoredDuringExecution':"
+          + " {'nodeSelectorTerms': [{'matchFields': [{'values': ['%s']}]}]}}}";
 
   private static Tree tree(String format, Object... values) {
     return Tree.parse(format.formatted(values).replace('\'', '"'));
@@ -39,14 +44,16 @@ class UpdateWithDownNodesTest {
                 """
                 {'metadata': {'name': 'pod-%1$s', 'creationTimestamp': '202%2$d-01-01T00:00:00Z', %3$s
                   'labels': {'controller-revision-hash': '%4$s', 'pod-template-generation': '%5$d'}},
-                 'spec': {'nodeName': '%1$s'}, 'status': {'conditions': [{'type': 'Ready', 'status': '%6$s'}]}}
+                 'spec': {%7$s}, 'status': {'conditions': [{'type': 'Ready', 'status': '%6$s'}]}}
                 """,
                 "abc".charAt(i),
                 i,
                 state.contains("x") ? "'deletionTimestamp': '2026-01-01T00:00:00Z'," : "",
                 state.startsWith("old") ? "old" : "new",
                 state.startsWith("new") ? 2 : 1,
-                state.contains("?") ? "False" : "True"));
+                state.contains("?") ? "False" : "True",
+                (state.contains("!") ? UNSCHEDULED : "'nodeName': '%s'")
+                    .replace("%s", "abc".substring(i, i + 1))));
       }
     }
     String[] numbers = status.split(" ", -1);
@@ -87,6 +94,7 @@ class UpdateWithDownNodesTest {
           the last pod is missing         | - new old?x     | c     | 2 2 2 2 | 1   | wait
           the last pod is on trial        | new? new old?x  | c     | 2 3 3 1 | 1   | wait
           all have passed                 | new new old?x   | c     | 2 3 3 2 | 1   | done
+          its new pod is not scheduled    | new new new?!   | c     | 2 3 3 2 | 1   | done
           the template is not observed    | new new old?x   | c     | 1 3 3 2 | 1   | wait
           Kubernetes has yet to act       | old old old?    | c     | 2 3 3 2 | 1   | wait
           the node has returned           | old new old?x   | none  | 2 3 3 2 | 1   | wait

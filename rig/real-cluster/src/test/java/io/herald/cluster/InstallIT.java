@@ -49,9 +49,9 @@ class InstallIT {
       cp -r '%s' target/
       sed -i 's/image: herald:.*/image: herald:1.2.3/' target/manifests/base/daemonset.yaml
       echo '{"architecture":"amd64"}' >config.json
-      for image in herald herald-frr; do
-        echo '[{"RepoTags":["'$image':0.8.0"]}]' >manifest.json
-        tar -cf image/target/$image-image.tar config.json manifest.json
+      for image in herald:0.8.0 herald-frr:10.3-1; do
+        echo '[{"RepoTags":["'$image'"]}]' >manifest.json
+        tar -cf image/target/${image%%:*}-image.tar config.json manifest.json
       done
       echo '{"architecture":"arm64"}' >config.json
       echo '[{"RepoTags":["herald:1.2.3","for-arm64"]}]' >manifest.json
