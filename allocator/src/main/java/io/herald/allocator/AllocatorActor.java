@@ -45,6 +45,7 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.placement.history.LocalTraffic;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.MetalLbElection;
 import io.herald.placement.plan.PlacementStart;
 import io.herald.placement.plan.Planner;
@@ -63,7 +64,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The allocator: the one actor in the cluster that assigns addresses to Services and writes the
  * plan. Most messages only update its inputs and request an <em>allocation pass</em>, which decides
- * everything again for all Services. <b>{@link #runPass} lists the steps of a pass.</b>
+ * again for the Services that have changed. <b>{@link #runPass} lists the steps of a pass.</b>
  *
  * <p><b>States.</b> The actor handles the same messages in every state. Its {@link AllocatorState}
  * decides how much a pass does, and {@link #state} derives it.
@@ -162,6 +163,7 @@ final class AllocatorActor {
   private final PoolTracker dynamicPools = new PoolTracker();
 
   private final WriteBacklog backlog = new WriteBacklog();
+  private final PassCheck check = PassSchedule.loggingCheck();
   private final PassSchedule schedule;
   private final PlacementStart placementStart = new PlacementStart();
   private final ServiceReconciler reconciler;
@@ -204,7 +206,7 @@ final class AllocatorActor {
     var onSpeakers = context.messageAdapter(SpeakerWatch.Speakers.class, SpeakersChanged::new);
     speakerWatch = spawn(SpeakerWatch.create(onSpeakers), "speakers");
     inputs = new AllocatorInputs(cluster, NodeFeed.of(system).current());
-    schedule = new PassSchedule(self, timers, backlog);
+    schedule = new PassSchedule(self, timers, backlog, check);
 
     var onRouting = context.messageAdapter(RoutingActor.State.class, RoutingChanged::new);
     ActorRef<RoutingActor.Command> routing = spawn(RoutingActor.create(api, onRouting), "routing");
@@ -230,7 +232,8 @@ final class AllocatorActor {
             api::publish,
             routing::tell,
             plan -> planPublisher.tell(new ValuePublisher.Publish<>(plan)),
-            claims);
+            claims,
+            check);
     reporter = new AllocatorReporter(settings, api, inputs, lastDecision);
     probes = new QuarantineProbes(quarantine, cluster.selfMember().address(), self);
     lastValidConfiguration = new ConfigurationReplica(system);
@@ -317,7 +320,11 @@ final class AllocatorActor {
     planner =
         Optional.of(
             new Planner(
-                plan, inputs.isFounder(), settings.placement(), ThreadLocalRandom.current()));
+                plan,
+                inputs.isFounder(),
+                settings.placement(),
+                ThreadLocalRandom.current(),
+                check));
     schedule.request();
     return Behaviors.same();
   }
@@ -332,10 +339,7 @@ final class AllocatorActor {
 
   private Behavior<AllocatorCommand> onNodeHealthChanged(NodeHealthChanged changed) {
     switch (inputs.updateNodes(changed.view())) {
-      case IMMEDIATE_PASS -> {
-        schedule.recordActivity();
-        runPass();
-      }
+      case IMMEDIATE_PASS -> runPass();
       case THROTTLED_PASS -> schedule.request();
       case NO_PASS -> {}
     }
@@ -425,7 +429,6 @@ final class AllocatorActor {
 
   private Behavior<AllocatorCommand> onStatusWritten(StatusWritten written) {
     backlog.finishWrite();
-    schedule.recordActivity();
     if (reconciler.onWriteResult(written.update(), written.result(), System.nanoTime())) {
       schedule.request();
     }
@@ -473,7 +476,7 @@ final class AllocatorActor {
   }
 
   /**
-   * Runs one allocation pass: decides the addresses, routes, owners and conditions of all Services,
+   * Runs one allocation pass: decides the addresses, routes, owners and conditions of the Services,
    * and publishes what has changed.
    */
   private void runPass() {
@@ -670,7 +673,8 @@ final class AllocatorActor {
                   inputs.speakersIncludingMissing(),
                   inputs.view().down(),
                   pass.planner().observedPlan(),
-                  outcome.routed())));
+                  outcome.routed()),
+              check.isDue()));
     }
   }
 
@@ -693,6 +697,7 @@ final class AllocatorActor {
             quarantine.addresses(),
             reconciler.moves(),
             planMessageShare,
+            reconciler.differences(),
             lastDecision);
     if (!next.equals(status)) {
       status = next;
@@ -738,11 +743,6 @@ final class AllocatorActor {
     Optional<ClusterSnapshot> snapshot = inputs.snapshot();
     snapshot.ifPresent(read -> speakerWatch.tell(new SpeakerWatch.Nodes(read.nodes().keySet())));
     runPass();
-    // Keep the periodic passes at their full rate while there are quarantined addresses or DHCP
-    // leases. These expire with time, and no change of an input would trigger a pass for that.
-    if (!quarantine.ofOtherHosts().isEmpty() || !dynamicPools.demand().equals(PoolDemand.NONE)) {
-      schedule.recordActivity();
-    }
     if (watch.mayAllocate() && snapshot.isPresent()) {
       // Report a missing configuration on the Services only in a periodic pass, because users often
       // apply a Service and the configuration together, and the Service may arrive first.

@@ -31,6 +31,7 @@ import java.util.Map;
  * @param moves the last change of owner that this allocator has made for each address
  * @param planMessageShare the size of the plan's largest message, as a fraction of the size that
  *     Akka can send
+ * @param passDifferences in how many facts the small passes have differed from the full ones
  * @param decision the details of the last allocation pass, for {@code kubectl herald explain}
  */
 public record AllocatorStatus(
@@ -48,6 +49,7 @@ public record AllocatorStatus(
     Map<IpAddress, Occupant> quarantined,
     Map<IpAddress, Move> moves,
     double planMessageShare,
+    long passDifferences,
     LastDecision decision) {
 
   /** The status on a node that does not run the allocator. */
@@ -73,6 +75,7 @@ public record AllocatorStatus(
         List.of(),
         Map.of(),
         Map.of(),
+        0,
         0,
         LastDecision.NONE);
   }

@@ -15,6 +15,8 @@ import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.table.Table;
+import io.herald.placement.incremental.PassCheck;
+import io.herald.placement.noderules.IncrementalAddressTable;
 import io.herald.placement.noderules.NodeRulesAddressTable;
 import io.herald.placement.noderules.VirtualMacRequests;
 import io.herald.placement.spread.SpreadInput;
@@ -54,8 +56,10 @@ final class NodeRulesPublisher {
   /**
    * The results of an allocation pass, from which the tables for the speakers' nftables rules are
    * computed.
+   *
+   * @param checked whether to hold the address table against a full pass
    */
-  record Update(SpreadInput input) implements Command {}
+  record Update(SpreadInput input, boolean checked) implements Command {}
 
   /** Delivers the table of spread addresses from this speaker's replica, whenever that changes. */
   private record SpreadTableRead(List<SpreadAddress> table) implements Command {}
@@ -72,9 +76,12 @@ final class NodeRulesPublisher {
    * @param conditions the conditions {@code Spread} and {@code VirtualMAC} of the Services that ask
    *     for these features
    * @param leftOut for each spread Service, the reasons why some nodes get none of its connections
+   * @param differences how often the address table has differed from a full pass
    */
   record Report(
-      Map<ServiceKey, List<ServiceCondition>> conditions, Map<ServiceKey, List<String>> leftOut) {}
+      Map<ServiceKey, List<ServiceCondition>> conditions,
+      Map<ServiceKey, List<String>> leftOut,
+      long differences) {}
 
   /**
    * Creates the actor that computes the tables from which the speakers build their nftables rules.
@@ -106,6 +113,8 @@ final class NodeRulesPublisher {
   private final ActorRef<ValuePublisher.Command<Table<Done, SpreadAddress>>> spreadPublisher;
   private final ActorRef<ValuePublisher.Command<Table<Done, NodeRulesAddress>>> addressPublisher;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
+  private final PassCheck check = PassSchedule.loggingCheck();
+  private final IncrementalAddressTable addresses = new IncrementalAddressTable(check);
   private List<SpreadAddress> spreadTable = List.of();
   private boolean hasPublishedSpreadTable;
   private Optional<List<NodeRulesAddress>> addressTable = Optional.empty();
@@ -152,6 +161,7 @@ final class NodeRulesPublisher {
    */
   private Behavior<Command> onUpdate(Update update) {
     input = update.input();
+    check.setDue(check.isDue() || update.checked());
     timers.startSingleTimer(Step.PLAN, throttle.requiredPause(System.nanoTime()));
     return Behaviors.same();
   }
@@ -190,7 +200,9 @@ final class NodeRulesPublisher {
     publishSpreadTable(spreading.table());
     var virtualMacs = new VirtualMacRequests(input, settings.spread());
     publishAddressTable(input, virtualMacs.addresses());
-    listener.accept(new Report(conditions(spreading, virtualMacs), spreading.leftOut()));
+    check.setDue(false);
+    listener.accept(
+        new Report(conditions(spreading, virtualMacs), spreading.leftOut(), check.differences()));
 
     long now = System.nanoTime();
     throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, now);
@@ -210,7 +222,7 @@ final class NodeRulesPublisher {
 
   private void publishAddressTable(SpreadInput current, Set<IpAddress> withVirtualMac) {
     if (current.speakers().values().stream().anyMatch(SpeakerReport::readsNodeRulesAddresses)) {
-      List<NodeRulesAddress> next = NodeRulesAddressTable.of(current, withVirtualMac);
+      List<NodeRulesAddress> next = addresses.update(current, withVirtualMac);
       if (!addressTable.equals(Optional.of(next))) {
         addressTable = Optional.of(next);
         addressPublisher.tell(new ValuePublisher.Publish<>(new Table<>(Done.getInstance(), next)));

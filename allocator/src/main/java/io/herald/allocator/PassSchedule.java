@@ -4,9 +4,12 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.allocator.report.StatusReports;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.plan.PlacementStart;
 import io.herald.runtime.threads.CpuThrottle;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when the {@link AllocatorActor} runs its next allocation pass, and sets the actor's
@@ -15,8 +18,7 @@ import java.time.Duration;
  * <p>A pass normally follows a change at once. When changes keep coming, passes pause so that they
  * use at most a fifth of a CPU core ({@link CpuThrottle}), and for up to a second while many
  * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs once per {@link
- * #RESYNC_INTERVAL}, or less often in a large cluster in which nothing changes ({@link
- * IdlePasses}).
+ * #RESYNC_INTERVAL}. One of them in each {@link #CHECK_INTERVAL} is held against a full pass.
  */
 final class PassSchedule {
 
@@ -30,6 +32,11 @@ final class PassSchedule {
 
   /** The interval of periodic allocation passes, which end quarantines and retry failed writes. */
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(5);
+
+  /** How often the small passes are held against a full pass, which also corrects them. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(2);
+
+  private static final Logger log = LoggerFactory.getLogger(PassSchedule.class);
 
   /** The timer messages of the {@link AllocatorActor}. Each names the work that is due. */
   enum Due implements AllocatorCommand {
@@ -63,13 +70,16 @@ final class PassSchedule {
   private final TimerScheduler<AllocatorCommand> timers;
   private final WriteBacklog backlog;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
-  private final IdlePasses idle = new IdlePasses(System.nanoTime());
+  private final PassCheck check;
+  private long checkedAt = System.nanoTime();
   private State state = State.IDLE;
 
   PassSchedule(
       ActorRef<AllocatorCommand> allocator,
       TimerScheduler<AllocatorCommand> timers,
-      WriteBacklog backlog) {
+      WriteBacklog backlog,
+      PassCheck check) {
+    this.check = check;
     this.allocator = allocator;
     this.timers = timers;
     this.backlog = backlog;
@@ -81,7 +91,6 @@ final class PassSchedule {
    * that a burst of changes causes only one pass.
    */
   void request() {
-    recordActivity();
     if (state == State.PASS_REQUESTED) {
       return;
     }
@@ -107,21 +116,23 @@ final class PassSchedule {
     throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, System.nanoTime());
   }
 
-  /** Runs a periodic allocation pass, unless the allocator is idle and has run one recently. */
+  /** Runs a periodic allocation pass, with a check if one is due. */
   void runPeriodic(Runnable pass) {
-    if (!idle.skips(System.nanoTime())) {
-      long cpu = CpuThrottle.cpuTime();
-      pass.run();
-      idle.recordPass(CpuThrottle.cpuTime() - cpu, System.nanoTime());
+    if (System.nanoTime() - checkedAt >= CHECK_INTERVAL.toNanos()) {
+      checkedAt = System.nanoTime();
+      check.setDue(true);
     }
+    pass.run();
+    check.setDue(false);
   }
 
-  /**
-   * Records that the allocator is not idle, so that it skips no periodic allocation pass for {@link
-   * IdlePasses#IDLE_AFTER}.
-   */
-  void recordActivity() {
-    idle.recordActivity(System.nanoTime());
+  /** Returns a check that logs an example of each difference. */
+  static PassCheck loggingCheck() {
+    return new PassCheck(
+        example ->
+            log.atWarn()
+                .addKeyValue("example", example)
+                .log("a full pass has corrected a small one; please report this as a bug"));
   }
 
   void requestLater() {

@@ -1,10 +1,10 @@
 package io.herald.allocator;
 
-import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.AllocationState;
 import io.herald.allocator.allocation.AllocationState.WriteResult;
+import io.herald.allocator.allocation.IncrementalAllocation;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.report.FailedWrites;
@@ -23,6 +23,8 @@ import io.herald.model.plan.Plan;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.incremental.LastResult;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.PlacementInput;
 import io.herald.placement.owners.PlacementResult;
 import io.herald.placement.owners.Unannounced;
@@ -49,9 +51,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the main steps of an allocation pass: it decides the addresses, BGP routes, owners
- * and conditions of all Services. {@link AllocatorActor} calls the steps in the order in which they
- * appear here. Between passes, this class tracks which status writes are pending. It uses neither
- * actor messages nor timers. Not thread-safe.
+ * and conditions of the Services. Each step decides again only for those that have changed. {@link
+ * AllocatorActor} calls the steps in the order in which they appear here. Between passes, this
+ * class tracks which status writes are pending. It uses neither actor messages nor timers. Not
+ * thread-safe.
  */
 final class ServiceReconciler {
 
@@ -135,6 +138,12 @@ final class ServiceReconciler {
   private final ReportedClaims reportedClaims;
   private final ServiceConditions conditions;
   private final Routes routes;
+  private final PassCheck check;
+  private final IncrementalAllocation allocator;
+  private final LastResult<Map<ServiceKey, Unannounced>> unannouncedServices = new LastResult<>();
+  private final LastResult<Map<IpAddress, Unannounced>> unannouncedAddresses = new LastResult<>();
+  private final LastResult<List<PoolUsage>> poolUsage = new LastResult<>();
+  private long nodeRulesDifferences;
   private final FailedWrites failures = new FailedWrites();
   private final RefusedStatuses refusedStatuses;
 
@@ -172,15 +181,18 @@ final class ServiceReconciler {
       Consumer<Event> publishEvent,
       Consumer<RoutingActor.Decided> publishRoutes,
       Consumer<Plan> publishPlan,
-      ReportedClaims reportedClaims) {
+      ReportedClaims reportedClaims,
+      PassCheck check) {
+    this.check = check;
+    allocator = new IncrementalAllocation(check);
     this.publishPlan = publishPlan;
     this.settings = settings;
     this.writeStatus = writeStatus;
     this.publishEvent = publishEvent;
     this.publishRoutes = publishRoutes;
     this.reportedClaims = reportedClaims;
-    routes = new Routes(settings.placement(), publishEvent);
-    conditions = new ServiceConditions(publishEvent, settings.node());
+    routes = new Routes(settings.placement(), publishEvent, check);
+    conditions = new ServiceConditions(publishEvent, settings.node(), check);
     refusedStatuses = new RefusedStatuses(publishEvent, settings.node());
   }
 
@@ -200,7 +212,7 @@ final class ServiceReconciler {
             ? AllocationState.fromPlan(pass.planner().plan())
             : ledger;
     AllocationResult allocation =
-        Allocation.reconcile(
+        allocator.reconcile(
             snapshot, known, pass.allocationSettings(), OptionalLong.of(pass.nanos()));
     adopted.addAll(allocation.adoptedAddresses());
     if (pass.mayAllocate()) {
@@ -212,7 +224,7 @@ final class ServiceReconciler {
     }
     usage = pass.mayAllocate() ? ledger : allocation.state().withAddressesInStatus(snapshot);
     return new Allocated(
-        allocation, allocation.withForeign(allocation.state().addressesInStatus(snapshot)));
+        allocation, allocation.withForeign(allocation.addressesInStatus(snapshot)));
   }
 
   /**
@@ -253,7 +265,9 @@ final class ServiceReconciler {
       return Optional.empty();
     }
     ClusterSnapshot snapshot = pass.snapshot();
-    reportedClaims.retainServices(snapshot.services().keySet());
+    if (check.isDue()) {
+      reportedClaims.retainServices(snapshot.services().keySet());
+    }
     Planner planner = pass.planner();
     Planner.Planned planned =
         planner.place(
@@ -269,17 +283,19 @@ final class ServiceReconciler {
     PlacementResult placement = planned.result();
     if (planned.changed()) {
       publishPlan.accept(planner.plan());
-      moves.update(planned.input().previous(), placement, Instant.now());
+      moves.update(
+          planned.input().previous(), planner.plan(), placement.explanations(), Instant.now());
     }
     planned.newEvents().forEach(publishEvent);
     adopted.clear();
     Map<ServiceKey, Unannounced> unannounced =
-        UnannouncedReasons.ofServices(placement.unannouncedServices(), routing);
-    return Optional.of(
-        new Placed(
-            planned.input(),
-            placement,
-            UnannouncedReasons.withInvalidObject(unannounced, snapshot.problems())));
+        unannouncedServices.get(
+            List.of(placement.unannouncedServices(), routing, snapshot.problems()),
+            () ->
+                UnannouncedReasons.withInvalidObject(
+                    UnannouncedReasons.ofServices(placement.unannouncedServices(), routing),
+                    snapshot.problems()));
+    return Optional.of(new Placed(planned.input(), placement, unannounced));
   }
 
   /** Returns the last change of owner that this allocator has made for each address. */
@@ -307,7 +323,11 @@ final class ServiceReconciler {
     return new Outcome(
         unassigned(pass, allocation),
         owners
-            .map(placed -> UnannouncedReasons.ofAddresses(placed.result(), routing))
+            .map(
+                placed ->
+                    unannouncedAddresses.get(
+                        List.of(placed.result(), routing),
+                        () -> UnannouncedReasons.ofAddresses(placed.result(), routing)))
             .orElse(Map.of()),
         routing.addresses(),
         allocation.waitingForLeases(),
@@ -383,6 +403,7 @@ final class ServiceReconciler {
    */
   boolean recordNodeRules(NodeRulesPublisher.Report next) {
     leftOut = next.leftOut();
+    nodeRulesDifferences = next.differences();
     return conditions.setNodeRuleConditions(next.conditions());
   }
 
@@ -391,8 +412,12 @@ final class ServiceReconciler {
    * which of them keeps the address was put off to wait for further edits.
    */
   boolean hasDeferredConflicts() {
-    return ledger.allocations().values().stream()
-        .anyMatch(holding -> holding.deferredAt().isPresent());
+    return allocator.hasDeferredConflicts();
+  }
+
+  /** Returns in how many facts the small passes have differed from the full ones. */
+  long differences() {
+    return check.differences() + nodeRulesDifferences;
   }
 
   /** Returns the addresses that Services have after the last allocation pass. */
@@ -408,6 +433,8 @@ final class ServiceReconciler {
    * @param occupied the addresses that are unavailable because a host on the network uses them
    */
   List<PoolUsage> pools(Optional<Configuration> configuration, Set<IpAddress> occupied) {
-    return PoolUsage.of(configuration, usage, occupied);
+    return poolUsage.get(
+        List.of(configuration, usage.allocations(), Set.copyOf(occupied)),
+        () -> PoolUsage.of(configuration, usage, occupied));
   }
 }

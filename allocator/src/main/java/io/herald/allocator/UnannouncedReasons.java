@@ -26,7 +26,7 @@ public final class UnannouncedReasons {
   /** Returns the reason for each Service that is announced neither on layer 2 nor over BGP. */
   public static Map<ServiceKey, Unannounced> ofServices(
       Map<ServiceKey, Unannounced> layer2, RoutingResult bgp) {
-    Set<ServiceKey> routed = bgp.services();
+    Set<ServiceKey> routed = layer2.isEmpty() ? Set.of() : bgp.services();
     Map<ServiceKey, Unannounced> reasons = new HashMap<>();
     layer2.forEach(
         (service, why) -> {
@@ -63,6 +63,9 @@ public final class UnannouncedReasons {
 
   /** Returns the reason for each address that is announced neither on layer 2 nor over BGP. */
   static Map<IpAddress, Unannounced> ofAddresses(PlacementResult layer2, RoutingResult bgp) {
+    if (layer2.unannounced().isEmpty()) {
+      return Map.of();
+    }
     Set<IpAddress> routed =
         bgp.addresses().stream()
             .filter(route -> !isUnserved(bgp.unannounced().get(route.service())))

@@ -247,7 +247,7 @@ class AllocatorActorTest {
         .untilAsserted(
             () -> {
               StatusReport last = server.reports.get(server.reports.size() - 1);
-              assertThat(last.announcements())
+              assertThat(last.announcements().values().stream().flatMap(Set::stream))
                   .singleElement()
                   .satisfies(
                       announcement -> {

@@ -56,7 +56,7 @@ class NodeRulesPublisherTest {
                 () -> 2, TestSpeaker.SETTINGS, conditions -> planned.set(true)))
         .tell(
             new NodeRulesPublisher.Update(
-                new SpreadInput(noServices, Map.of(), Set.of(), Plan.EMPTY, List.of())));
+                new SpreadInput(noServices, Map.of(), Set.of(), Plan.EMPTY, List.of()), true));
     await().untilTrue(planned);
 
     var stale =

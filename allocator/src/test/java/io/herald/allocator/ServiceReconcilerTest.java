@@ -24,6 +24,7 @@ import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.testing.Pools;
 import io.herald.model.testing.ServiceBuilder;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.PlacementSettings;
 import io.herald.placement.plan.Planner;
 import io.herald.placement.plan.PlannerInput.SpeakerRoster;
@@ -49,7 +50,8 @@ class ServiceReconcilerTest {
           Plan.EMPTY,
           /* coldStart= */ false,
           new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "a"),
-          new Random(1));
+          new Random(1),
+          PassCheck.never());
   private final ServiceReconciler reconciler =
       new ServiceReconciler(
           new AllocatorSettings(
@@ -66,7 +68,8 @@ class ServiceReconcilerTest {
           event -> {},
           routes -> {},
           plan -> {},
-          new ReportedClaims(event -> {}));
+          new ReportedClaims(event -> {}),
+          PassCheck.never());
 
   @Test
   void lastPodOnTheOwnersNodeIsRemoved_addressFollowsTheOtherPods_afterTenSeconds() {

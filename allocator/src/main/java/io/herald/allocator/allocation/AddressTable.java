@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses that the current allocation pass has given to Services so far. Addresses are only
@@ -102,7 +103,13 @@ final class AddressTable {
   private final Set<IpAddress> awaited = new HashSet<>();
   private final Set<AddressPool> exhausted = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  AddressTable(Map<IpAddress, Occupant> quarantined) {
+  /** The addresses of the Services that a small pass leaves out, each with its Service. */
+  private final Map<IpAddress, ServiceKey> settled;
+
+  private final Set<ServiceKey> disturbed = new HashSet<>();
+
+  AddressTable(Map<IpAddress, Occupant> quarantined, Map<IpAddress, ServiceKey> settled) {
+    this.settled = settled;
     this.quarantined = quarantined;
   }
 
@@ -115,10 +122,29 @@ final class AddressTable {
     formerlyUsed.addAll(former);
     ofNodes.addAll(own);
     own.forEach(formerlyUsed::remove);
+    formerlyUsed.removeIf(settled::containsKey);
+    ofNodes.removeIf(settled::containsKey);
+  }
+
+  /**
+   * Returns the Services that were left out although a decision depended on one of their addresses.
+   * If there are any, the pass is void and must be repeated with them.
+   */
+  Set<ServiceKey> disturbed() {
+    return disturbed;
+  }
+
+  private @Nullable Use useOf(IpAddress address) {
+    disturb(address);
+    return uses.get(address);
+  }
+
+  private void disturb(IpAddress address) {
+    Optional.ofNullable(settled.get(address)).ifPresent(disturbed::add);
   }
 
   boolean isUsed(IpAddress address) {
-    return uses.containsKey(address);
+    return useOf(address) != null;
   }
 
   /**
@@ -183,7 +209,7 @@ final class AddressTable {
   }
 
   Set<ServiceKey> users(IpAddress address) {
-    Use use = uses.get(address);
+    Use use = useOf(address);
     return use == null ? Set.of() : use.services.keySet();
   }
 
@@ -193,7 +219,7 @@ final class AddressTable {
    */
   Optional<Choice.None> conflict(
       IpAddress address, ServiceKey service, SharingKey key, UsedPorts ports) {
-    Use use = uses.get(address);
+    Use use = useOf(address);
     if (use == null) {
       return Optional.empty();
     }
@@ -226,7 +252,7 @@ final class AddressTable {
    * address has more ports than Herald reads. A port conflict cannot be ruled out then.
    */
   Optional<Choice.None> unknownPorts(IpAddress address, UsedPorts ports) {
-    Use use = uses.get(address);
+    Use use = useOf(address);
     if (use == null || (ports.complete() && use.withUnknownPorts.isEmpty())) {
       return Optional.empty();
     }
@@ -243,6 +269,7 @@ final class AddressTable {
 
   /** Records that the Service uses the address and these ports, without checking for conflicts. */
   void reserve(IpAddress address, ServiceKey service, SharingKey key, UsedPorts ports) {
+    disturb(address);
     Use use = uses.computeIfAbsent(address, unused -> new Use());
     use.services.put(service, key);
     formerlyUsed.remove(address);
@@ -311,7 +338,8 @@ final class AddressTable {
   private Optional<IpAddress> firstFree(AddressPool pool, IpRange range, Direction direction) {
     Cursor cursor = cursors.computeIfAbsent(new Directed<>(range, direction), Cursor::new);
     while (!cursor.exhausted
-        && (isUsed(cursor.next)
+        && (settled.containsKey(cursor.next)
+            || uses.containsKey(cursor.next)
             || isBarred(pool, cursor.next)
             || (direction == Direction.DOWN && mayBeBroadcast(cursor.next, range))
             || formerlyUsed.contains(cursor.next)
@@ -353,7 +381,7 @@ final class AddressTable {
   }
 
   private boolean fits(IpAddress address, SharingKey key, UsedPorts ports) {
-    Use use = uses.get(address);
+    Use use = useOf(address);
     return use == null
         || (use.allows(key)
             && Collections.disjoint(use.ports.keySet(), ports.known())

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 /**
  * Decides which addresses the Services have. It does no I/O.
  *
- * <p>Each allocation pass recomputes everything, for all Services at once. So no state can drift
- * from that of the API server, and a restart is no special case. For ten thousand Services, a pass
- * takes 25 ms of CPU time if nothing has changed, and 0.2 s if all of them are new.
+ * <p>This is the full pass, which recomputes everything for all Services at once. So a restart is
+ * no special case. {@link IncrementalAllocation} gets the same result from the Services that have
+ * changed.
  *
  * <p>{@code Service.status} is the source of truth. A Service keeps the addresses in its status as
  * long as the configuration and its own requests allow them, and all such addresses are reserved
@@ -73,7 +73,8 @@ public final class Allocation {
         .configuration()
         .map(
             configuration ->
-                new AllocationPass(snapshot, configuration, previous, settings, nanos).run())
+                new AllocationPass(snapshot, configuration, previous, settings, nanos, Map.of())
+                    .run(snapshot.services().values()))
         .orElseGet(() -> unchanged(snapshot, previous, settings));
   }
 

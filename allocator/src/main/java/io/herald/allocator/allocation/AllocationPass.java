@@ -18,6 +18,7 @@ import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.snapshot.UsedPorts;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,9 +32,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One allocation pass: decides the addresses of all Services in a snapshot, and collects the
- * resulting status writes and events. {@link Allocation} describes the rules. An instance is used
- * once, by one thread.
+ * One allocation pass: decides the addresses of some or all Services in a snapshot, and collects
+ * the resulting status writes and events. {@link Allocation} describes the rules. An instance is
+ * used once, by one thread.
  */
 final class AllocationPass {
 
@@ -55,17 +56,24 @@ final class AllocationPass {
   private final Map<ServiceKey, Unassigned> unassigned = new HashMap<>();
   private final List<StatusUpdate> writes = new ArrayList<>();
 
+  /**
+   * Prepares a pass.
+   *
+   * @param settled the addresses of the Services that the pass leaves out; see {@link
+   *     IncrementalAllocation}
+   */
   AllocationPass(
       ClusterSnapshot snapshot,
       Configuration configuration,
       AllocationState previous,
       AllocationSettings settings,
-      OptionalLong nanos) {
+      OptionalLong nanos,
+      Map<IpAddress, ServiceKey> settled) {
     this.snapshot = snapshot;
     this.previous = previous;
     this.settings = settings;
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
-    table = new AddressTable(settings.quarantined());
+    table = new AddressTable(settings.quarantined(), settled);
     chooser =
         new AddressChooser(pools, snapshot, table, previous.allocations(), settings.namespace());
     events = new EventRecorder(previous.publishedEvents(), settings.node());
@@ -75,10 +83,16 @@ final class AllocationPass {
     grace = new SharingGrace(previous, table, nanos);
   }
 
-  AllocationResult run() {
+  /** Returns the Services that {@link #run} has needed but was not given. */
+  Set<ServiceKey> disturbed() {
+    return table.disturbed();
+  }
+
+  /** Decides the addresses of the given Services. The result describes only those. */
+  AllocationResult run(Collection<Service> services) {
     List<ManagedService> managedServices = new ArrayList<>();
     List<Service> others = new ArrayList<>();
-    for (Service service : snapshot.services().values()) {
+    for (Service service : services) {
       if (!service.loadBalancer()) {
         clearFormerLoadBalancer(service);
       } else if (Allocation.isOurs(service, settings.loadBalancerClass())) {
@@ -90,7 +104,7 @@ final class AllocationPass {
     managedServices.sort(ManagedService.ORDER);
     table.keepForLast(
         formerAddresses(managedServices), Node.addressesOf(snapshot.nodes().values()).keySet());
-    decide(managedServices, others);
+    decide(services, managedServices, others);
     managedServices.forEach(this::warnOfOversizedFields);
     managedServices.forEach(this::updateStatus);
     AllocationState next =
@@ -124,11 +138,12 @@ final class AllocationPass {
    * controllers and {@code externalIPs}, a missing second IP family, addresses requested by name,
    * and finally any free address.
    */
-  private void decide(List<ManagedService> managedServices, List<Service> others) {
+  private void decide(
+      Collection<Service> services, List<ManagedService> managedServices, List<Service> others) {
     List<ManagedService> keeping = new ArrayList<>();
     List<ManagedService> waiting = new ArrayList<>();
     adoptCurrentAddresses(managedServices, keeping, waiting);
-    reserveForeignAddresses(others);
+    reserveForeignAddresses(services, others);
     keeping.forEach(this::addMissingFamily);
     waiting.sort(ManagedService.WAITING_ORDER);
     List<ManagedService> all = Stream.concat(keeping.stream(), waiting.stream()).toList();
@@ -182,12 +197,11 @@ final class AllocationPass {
    * without {@code herald.io/announce-foreign} are reserved first. Otherwise a Service could list
    * such an address in its {@code externalIPs} and make Herald announce it.
    */
-  private void reserveForeignAddresses(List<Service> others) {
+  private void reserveForeignAddresses(Collection<Service> services, List<Service> others) {
     others.stream()
         .filter(service -> !Annotations.announcesForeign(service))
         .forEach(this::reserveForeign);
-    foreignAddresses.reserve(
-        snapshot.services().values(), allocations, previous.foreignAddresses());
+    foreignAddresses.reserve(services, allocations, previous.foreignAddresses());
     others.forEach(this::reserveForeign);
   }
 

@@ -3,7 +3,10 @@ package io.herald.allocator.allocation;
 import io.herald.model.api.Event;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.PersistentMap;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,43 @@ public record AllocationResult(
     Set<IpAddress> awaitedAddresses,
     AllocationWarnings warnings) {
 
+  public AllocationResult {
+    addressesByService = PersistentMap.copyOf(addressesByService);
+  }
+
+  /**
+   * Returns this result of a small pass together with the addresses of all Services that it has
+   * left out.
+   *
+   * @param decided the Services of the small pass
+   */
+  AllocationResult completedBy(AllocationResult earlier, Set<ServiceKey> decided) {
+    return new AllocationResult(
+        new AllocationState(
+            PersistentMap.copyOf(earlier.state.allocations())
+                .updated(decided, state.allocations()::get),
+            state.pendingWrites(),
+            state.publishedEvents(),
+            state.foreignAddresses()),
+        writes,
+        events,
+        PersistentMap.copyOf(earlier.addressesByService).updated(decided, addressesByService::get),
+        adoptedAddresses,
+        unassigned,
+        foreignAddresses,
+        foreignRefused,
+        waitingForLeases,
+        awaitedAddresses,
+        warnings);
+  }
+
+  /**
+   * Returns what {@link AllocationState#addressesInStatus} does, without visiting every Service.
+   */
+  public Map<ServiceKey, List<IpAddress>> addressesInStatus(ClusterSnapshot snapshot) {
+    return state.inStatus(addressesByService, snapshot);
+  }
+
   /**
    * Returns each Service's addresses to announce: those that Herald has allocated, and those from
    * other controllers or {@code externalIPs}.
@@ -53,17 +93,14 @@ public record AllocationResult(
    */
   public Map<ServiceKey, List<IpAddress>> withForeign(
       Map<ServiceKey, List<IpAddress>> ownAddresses) {
-    if (foreignAddresses.isEmpty()) {
-      return ownAddresses;
-    }
-    Map<ServiceKey, List<IpAddress>> all = new HashMap<>(ownAddresses);
-    foreignAddresses.forEach(
-        (service, addresses) ->
-            all.merge(
-                service,
-                addresses,
-                (own, others) -> Stream.concat(own.stream(), others.stream()).distinct().toList()));
-    return all;
+    return PersistentMap.copyOf(ownAddresses)
+        .updated(
+            foreignAddresses.keySet(),
+            service ->
+                Stream.of(ownAddresses, foreignAddresses)
+                    .flatMap(all -> all.getOrDefault(service, List.of()).stream())
+                    .distinct()
+                    .toList());
   }
 
   /**
@@ -76,7 +113,7 @@ public record AllocationResult(
     Map<ServiceKey, List<IpAddress>> written = new HashMap<>();
     addressesByService.forEach(
         (service, all) -> {
-          if (all.stream().anyMatch(addresses::contains)) {
+          if (!Collections.disjoint(addresses, all)) {
             written.put(service, all);
           }
         });

@@ -6,6 +6,7 @@ import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.PersistentMap;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,10 @@ public record AllocationState(
 
   public static final AllocationState EMPTY =
       new AllocationState(Map.of(), Map.of(), Map.of(), Map.of());
+
+  public AllocationState {
+    allocations = PersistentMap.copyOf(allocations);
+  }
 
   /**
    * Returns the initial state of an allocator that takes over from another one. The state records
@@ -85,16 +90,25 @@ public record AllocationState(
    * or conflict with another one.
    */
   public Map<ServiceKey, List<IpAddress>> addressesInStatus(ClusterSnapshot snapshot) {
-    Map<ServiceKey, List<IpAddress>> inStatus = held();
-    pendingWrites.forEach(
-        (key, pending) -> {
-          if (pending.state() != PendingWrite.State.DONE) {
-            List<IpAddress> statusAddresses = snapshot.services().get(key).ingress();
-            inStatus.computeIfPresent(
-                key, (same, all) -> all.stream().filter(statusAddresses::contains).toList());
-          }
-        });
-    return inStatus;
+    return inStatus(held(), snapshot);
+  }
+
+  Map<ServiceKey, List<IpAddress>> inStatus(
+      Map<ServiceKey, List<IpAddress>> held, ClusterSnapshot snapshot) {
+    List<ServiceKey> unwritten =
+        pendingWrites.keySet().stream()
+            .filter(
+                key ->
+                    pendingWrites.get(key).state() != PendingWrite.State.DONE
+                        && held.containsKey(key))
+            .toList();
+    return PersistentMap.copyOf(held)
+        .updated(
+            unwritten,
+            key ->
+                held.get(key).stream()
+                    .filter(snapshot.services().get(key).ingress()::contains)
+                    .toList());
   }
 
   /**

@@ -28,7 +28,7 @@ final class PoolChecker {
     this.pools = new PoolIndex(pools, snapshot.namespaceLabels());
     this.service = service;
     request = Request.of(service).withPrefixes(this.pools, service);
-    table = new AddressTable(quarantined);
+    table = new AddressTable(quarantined, Map.of());
     held.forEach(
         (key, addresses) -> {
           Service holder = snapshot.services().get(key);

@@ -37,21 +37,25 @@ public record PoolUsage(
    * @param occupied addresses that hosts on the network use; a Service may have one as well
    */
   static PoolUsage of(AddressPool pool, Set<IpAddress> inUse, Set<IpAddress> occupied) {
-    Set<IpAddress> taken = new HashSet<>(inUse);
-    taken.addAll(occupied);
+    List<IpAddress> withheld =
+        occupied.stream().filter(address -> !inUse.contains(address)).toList();
+    long ipv4 = count(pool, inUse, IpFamily.IPV4);
+    long ipv6 = count(pool, inUse, IpFamily.IPV6);
     return new PoolUsage(
         pool.name(),
-        count(pool, inUse, IpFamily.IPV4),
-        count(pool, inUse, IpFamily.IPV6),
+        ipv4,
+        ipv6,
         pool.network().dhcp().isPresent()
             ? pool.network().freeLeases()
-            : availableCount(pool, taken, IpFamily.IPV4),
-        availableCount(pool, taken, IpFamily.IPV6),
+            : availableCount(pool, ipv4, withheld, IpFamily.IPV4),
+        availableCount(pool, ipv6, withheld, IpFamily.IPV6),
         pool.network().state());
   }
 
-  private static long availableCount(AddressPool pool, Set<IpAddress> taken, IpFamily family) {
-    return saturated(size(pool, family).subtract(BigInteger.valueOf(count(pool, taken, family))));
+  private static long availableCount(
+      AddressPool pool, long assigned, List<IpAddress> withheld, IpFamily family) {
+    return saturated(
+        size(pool, family).subtract(BigInteger.valueOf(assigned + count(pool, withheld, family))));
   }
 
   /** Computes the usage of every active pool, in the configuration's order. */

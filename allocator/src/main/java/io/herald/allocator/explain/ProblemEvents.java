@@ -6,10 +6,12 @@ import io.herald.model.meta.ObjectRef;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.Service;
+import io.herald.placement.incremental.LastResult;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -40,6 +42,7 @@ public final class ProblemEvents {
 
   private final Consumer<Event> publish;
   private final Map<Key, Long> firstSeen = new HashMap<>();
+  private final LastResult<Map<Key, Problem>> lastProblems = new LastResult<>();
   private final Set<Key> published = new HashSet<>();
 
   public ProblemEvents(Consumer<Event> publish) {
@@ -51,6 +54,10 @@ public final class ProblemEvents {
    * Call it every few seconds, with the current {@link System#nanoTime}.
    */
   public void update(DecisionPass pass, long nanos) {
+    publishLasting(lastProblems.get(List.of(pass), () -> problems(pass)), pass, nanos);
+  }
+
+  private static Map<Key, Problem> problems(DecisionPass pass) {
     AllocatorProblems problems = new AllocatorProblems(pass);
     Map<Key, Problem> current = new LinkedHashMap<>();
     // The event of a Namespace is stored in that namespace, where its tenant can read it.
@@ -71,6 +78,10 @@ public final class ProblemEvents {
         }
       }
     }
+    return current;
+  }
+
+  private void publishLasting(Map<Key, Problem> current, DecisionPass pass, long nanos) {
     int budget = MAX_PER_UPDATE;
     for (Map.Entry<Key, Problem> entry : current.entrySet()) {
       Key key = entry.getKey();

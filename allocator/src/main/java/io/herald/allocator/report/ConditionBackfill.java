@@ -73,8 +73,7 @@ final class ConditionBackfill {
    * the Service counts towards the pass's limit.
    */
   boolean admit(Service service) {
-    if (service.conditions().containsKey(ServiceCondition.ALLOCATED)
-        && service.conditions().containsKey(ServiceCondition.ANNOUNCED)) {
+    if (!isNeededBy(service)) {
       incomplete.remove(service.key());
       return false;
     }
@@ -87,6 +86,16 @@ final class ConditionBackfill {
       return true;
     }
     return false;
+  }
+
+  static boolean isNeededBy(Service service) {
+    return !service.conditions().containsKey(ServiceCondition.ALLOCATED)
+        || !service.conditions().containsKey(ServiceCondition.ANNOUNCED);
+  }
+
+  /** Returns whether {@link #admit} may admit a Service in this allocation pass. */
+  boolean admitsAny() {
+    return adoptionsLeft > 0 || !incomplete.isEmpty();
   }
 
   private int adoptionsDue(long nanos) {

@@ -4,11 +4,12 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
-import io.herald.placement.owners.PlacementResult;
+import io.herald.placement.incremental.Differences;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,19 +24,23 @@ public final class Moves {
   private Map<IpAddress, Move> snapshot = Map.of();
 
   /** Logs the addresses whose owner or epoch has changed, and records the changes of owner. */
-  public void update(Plan before, PlacementResult next, Instant now) {
-    Plan plan = next.plan();
-    boolean changed = last.keySet().retainAll(plan.assignments().keySet());
-    for (Assignment assignment : plan.assignments().values()) {
+  public void update(Plan before, Plan plan, Map<IpAddress, String> explanations, Instant now) {
+    boolean changed = false;
+    for (IpAddress address : new TreeSet<>(Differences.between(before, plan))) {
+      Assignment assignment = plan.assignments().get(address);
+      if (assignment == null) {
+        changed |= last.remove(address) != null;
+        continue;
+      }
+      String reason = explanations.getOrDefault(address, "");
       Optional<Assignment> old = before.assignment(assignment.address());
       if (old.map(Assignment::epoch).orElse(-1L) != assignment.epoch()
           || !old.flatMap(Assignment::owner).equals(assignment.owner())) {
-        logChange(assignment, next);
+        logChange(assignment, plan, reason);
       }
       Optional<String> from = old.flatMap(Moves::owner);
       Optional<String> to = owner(assignment);
       if (from.isPresent() && !from.equals(to)) {
-        String reason = next.explanations().getOrDefault(assignment.address(), "");
         last.put(assignment.address(), new Move(from.get(), to.orElse(""), now, reason));
         changed = true;
       }
@@ -49,14 +54,14 @@ public final class Moves {
     return assignment.owner().map(Candidate::node);
   }
 
-  private static void logChange(Assignment assignment, PlacementResult placement) {
+  private static void logChange(Assignment assignment, Plan plan, String reason) {
     log.atInfo()
         .addKeyValue("address", assignment.address())
         .addKeyValue("epoch", assignment.epoch())
         .addKeyValue("candidates", assignment.candidates().stream().map(Candidate::node).toList())
         .addKeyValue("services", assignment.services())
-        .addKeyValue("plan", placement.plan().version())
-        .addKeyValue("reason", placement.explanations().get(assignment.address()))
+        .addKeyValue("plan", plan.version())
+        .addKeyValue("reason", reason)
         .log("placed");
   }
 

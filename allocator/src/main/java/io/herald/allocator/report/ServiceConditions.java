@@ -11,10 +11,12 @@ import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.Unannounced;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +62,17 @@ public final class ServiceConditions {
    */
   private Optional<Map<ServiceKey, List<ServiceCondition>>> nodeRuleConditions = Optional.empty();
 
-  public ServiceConditions(Consumer<Event> publish, String node) {
+  private final PassCheck check;
+  private ClusterSnapshot last = ClusterSnapshot.EMPTY;
+
+  /** The Services whose conditions may change although the Service itself does not. */
+  private Set<ServiceKey> open = new HashSet<>();
+
+  /** The healthy Services that wait for {@link ConditionBackfill}. */
+  private final Set<ServiceKey> lacking = new HashSet<>();
+
+  public ServiceConditions(Consumer<Event> publish, String node, PassCheck check) {
+    this.check = check;
     events = new AnnounceFailedEvents(publish, node);
   }
 
@@ -103,13 +115,44 @@ public final class ServiceConditions {
       long nanos) {
     retainServices(snapshot);
     backfill.beginPass(snapshot.services().keySet(), unannounced.isPresent(), nanos);
+    Set<ServiceKey> scope = snapshot.changedServices(last);
+    last = snapshot;
+    scope.addAll(open);
+    unannounced.ifPresent(reasons -> scope.addAll(reasons.keySet()));
+    if (backfill.admitsAny()) {
+      scope.addAll(lacking);
+    }
+    open = new HashSet<>();
+    scope.forEach(lacking::remove);
+    List<StatusUpdate> writes = decide(scope, isManaged, allocation, unannounced, nanos);
+    if (check.isDue()) {
+      List<ServiceKey> others =
+          snapshot.services().keySet().stream().filter(key -> !scope.contains(key)).toList();
+      List<StatusUpdate> missed = decide(others, isManaged, allocation, unannounced, nanos);
+      check.compare("conditions", Set.of(), Set.copyOf(missed));
+      writes.addAll(missed);
+    }
+    return writes;
+  }
+
+  private List<StatusUpdate> decide(
+      Collection<ServiceKey> services,
+      Predicate<Service> isManaged,
+      AllocationResult allocation,
+      Optional<Map<ServiceKey, Unannounced>> unannounced,
+      long nanos) {
     List<StatusUpdate> writes = new ArrayList<>();
-    for (Service service : snapshot.services().values()) {
-      ServiceKey key = service.key();
-      boolean isAddressWritePending = allocation.state().pendingWrites().containsKey(key);
-      if (isAddressWritePending || isConditionWritePending(service)) {
+    for (ServiceKey key : services) {
+      Service service = last.services().get(key);
+      if (service == null) {
         continue;
       }
+      boolean isAddressWritePending = allocation.state().pendingWrites().containsKey(key);
+      if (isAddressWritePending || isConditionWritePending(service)) {
+        open.add(key);
+        continue;
+      }
+      pendingWrites.remove(key);
       Map<String, ServiceCondition> conditions = service.conditions();
       if (!service.loadBalancer()) {
         conditions = Map.of();
@@ -125,6 +168,7 @@ public final class ServiceConditions {
         StatusUpdate write = keepingAddresses(service).withConditions(conditions);
         events.onWrite(write);
         pendingWrites.put(key, write);
+        open.add(key);
         writes.add(write);
       }
     }
@@ -137,6 +181,10 @@ public final class ServiceConditions {
    */
   public boolean setNodeRuleConditions(Map<ServiceKey, List<ServiceCondition>> next) {
     boolean changed = !nodeRuleConditions.equals(Optional.of(next));
+    if (changed) {
+      open.addAll(next.keySet());
+      open.addAll(nodeRuleConditions.map(Map::keySet).orElseGet(last.services()::keySet));
+    }
     nodeRuleConditions = Optional.of(next);
     return changed;
   }
@@ -162,11 +210,7 @@ public final class ServiceConditions {
         expected.put(key, new Endpoints(true, new TreeSet<>(snapshot.nodes().keySet())));
       }
     }
-    if (expected.isEmpty()) {
-      return snapshot;
-    }
-    expected.putAll(snapshot.endpoints());
-    return snapshot.withEndpoints(expected);
+    return snapshot.withChangedEndpoints(expected);
   }
 
   /**
@@ -189,6 +233,9 @@ public final class ServiceConditions {
   private Map<String, ServiceCondition> ofHealthyService(
       Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
     grace.end(service.key());
+    if (ConditionBackfill.isNeededBy(service)) {
+      lacking.add(service.key());
+    }
     return backfill.admit(service)
         ? CurrentConditions.allocatedAndAnnounced(keepingAddresses(service), null, unannounced)
         : service.conditions();
@@ -200,6 +247,7 @@ public final class ServiceConditions {
       @Nullable Unassigned unassigned,
       Optional<Map<ServiceKey, Unannounced>> unannounced,
       long nanos) {
+    open.add(service.key());
     Map<String, ServiceCondition> conditions = new HashMap<>(service.conditions());
     Optional<ServiceCondition> allocated =
         CurrentConditions.allocated(keepingAddresses(service), unassigned);

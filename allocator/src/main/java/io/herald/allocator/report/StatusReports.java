@@ -6,12 +6,18 @@ import io.herald.allocator.routing.RoutingActor;
 import io.herald.model.api.L2Announcement;
 import io.herald.model.api.StatusReport;
 import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.routing.Routing;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.incremental.Differences;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +42,7 @@ public final class StatusReports {
 
   private final Consumer<StatusReport> report;
   private @Nullable State reported;
+  private StatusReport last = new StatusReport(Set.of(), Set.of(), Map.of());
   private long lastReportAt;
 
   private record State(Plan plan, RoutingActor.State routing, List<PoolUsage> pools) {}
@@ -61,14 +69,56 @@ public final class StatusReports {
     if (nanos - lastReportAt < INTERVAL.toNanos()) {
       return true;
     }
+    last = reported == null ? all(state) : updated(reported, state);
     reported = state;
     lastReportAt = nanos;
-    report.accept(
-        new StatusReport(
-            announcements(plan),
-            BgpAnnouncements.of(routes.routing(), routes.routers().nodes().orElse(Set.of())),
-            poolStatuses(usage)));
+    report.accept(last);
     return false;
+  }
+
+  private static StatusReport all(State state) {
+    return reportOf(
+        state.plan().assignments().values(), state.routing().routing().addresses(), state);
+  }
+
+  /**
+   * Returns the last report with the Services whose assignments or routes have changed brought up
+   * to date.
+   */
+  private StatusReport updated(State before, State state) {
+    Routing routing = state.routing().routing();
+    if (!routing.neighbors().equals(before.routing().routing().neighbors())
+        || !state.routing().routers().nodes().equals(before.routing().routers().nodes())) {
+      return all(state);
+    }
+    Set<ServiceKey> changed = new HashSet<>();
+    for (IpAddress address : Differences.between(before.plan(), state.plan())) {
+      Stream.of(before, state)
+          .flatMap(each -> each.plan().assignment(address).stream())
+          .forEach(planned -> changed.addAll(planned.services()));
+    }
+    Differences.between(before.routing().routing().addresses(), routing.addresses())
+        .forEach(route -> changed.add(route.service()));
+    return last.replacing(
+        changed,
+        reportOf(
+            state.plan().assignments().values().stream()
+                .filter(planned -> !Collections.disjoint(changed, planned.services()))
+                .toList(),
+            routing.addresses().stream()
+                .filter(route -> changed.contains(route.service()))
+                .toList(),
+            state));
+  }
+
+  private static StatusReport reportOf(
+      Collection<Assignment> assignments, List<RoutedAddress> routes, State state) {
+    return new StatusReport(
+        announcements(assignments),
+        BgpAnnouncements.of(
+            new Routing(state.routing().routing().neighbors(), routes),
+            state.routing().routers().nodes().orElse(Set.of())),
+        poolStatuses(state.pools()));
   }
 
   /**
@@ -76,9 +126,9 @@ public final class StatusReports {
    * The plan's owners are accurate enough for that, since nodes announce what the plan says, and
    * the plan is updated after each takeover.
    */
-  static Set<L2Announcement> announcements(Plan plan) {
+  static Set<L2Announcement> announcements(Collection<Assignment> assignments) {
     Map<ServiceKey, Map<String, LinkSelection>> links = new HashMap<>();
-    for (Assignment assignment : plan.assignments().values()) {
+    for (Assignment assignment : assignments) {
       Candidate owner = assignment.owner().orElse(null);
       if (owner != null && !assignment.unready()) {
         for (ServiceKey service : assignment.services()) {

@@ -80,6 +80,35 @@ class AllocationPropertiesTest {
     assertThat(api.held).isEqualTo(held);
   }
 
+  /**
+   * Changes only Services, so that nearly all passes are small ones, which {@link Apiserver} holds
+   * against the full pass. Half of the Services are plain, because only those are ever left out.
+   */
+  @Property(tries = 200)
+  void changingServices_smallPass_equalsTheFullPass(@ForAll long seed) {
+    Random random = new Random(seed);
+    Apiserver api = Apiserver.with(POOLS.toArray(AddressPool[]::new));
+    for (int step = 0; step < 80; step++) {
+      String name = (random.nextInt(4) == 0 ? "team/s" : "s") + random.nextInt(12);
+      boolean exists = api.services.containsKey(service(name).build().key());
+      String address = "10.0.0." + random.nextInt(6);
+      switch (random.nextInt(exists ? 9 : 5)) {
+        case 0, 1 -> api.apply(service(name).uid(name + step));
+        case 2 -> api.apply(random(name, random));
+        case 3 -> api.apply(service(name).noLoadBalancer().externalIps(address));
+        case 4 ->
+            api.apply(service(name).annotation(ServiceAnnotation.LAST_ADDRESSES.key(), address));
+        case 5 -> api.apply(api.edit(name).ingress(address));
+        case 6 -> api.apply(api.edit(name).sharing("k").ports(80 + random.nextInt(4)));
+        default -> api.delete(name);
+      }
+      for (int passes = 1 + random.nextInt(3); passes > 0; passes--) {
+        api.reconcile();
+        assertNothingSharedUnduly(api, api.snapshot());
+      }
+    }
+  }
+
   /** Also shows that passes converge: decisions do not undo each other forever. */
   private static void settle(Apiserver api) {
     for (int i = 0; i < 6; i++) {

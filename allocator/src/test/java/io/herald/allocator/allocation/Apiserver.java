@@ -1,5 +1,7 @@
 package io.herald.allocator.allocation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.herald.model.api.Event;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.AddressPool;
@@ -15,6 +17,7 @@ import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.ServiceBuilder;
+import io.herald.placement.incremental.PassCheck;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +30,7 @@ import java.util.stream.Collectors;
 /**
  * The Services and the configuration as an API server holds them, and one allocator that works on
  * them. Writes appear at once in {@link #reconcile}; {@link #decide} leaves them to the caller.
+ * Each pass is held against a full one.
  */
 final class Apiserver {
 
@@ -55,6 +59,7 @@ final class Apiserver {
   /** The time of the passes. Without one, conflicts are resolved at once. */
   OptionalLong nanos = OptionalLong.empty();
 
+  private final IncrementalAllocation allocation = new IncrementalAllocation(PassCheck.never());
   private long version = 1000;
 
   static Apiserver with(AddressPool... pools) {
@@ -119,7 +124,12 @@ final class Apiserver {
   }
 
   List<StatusUpdate> decide(ClusterSnapshot snapshot) {
-    AllocationResult result = Allocation.reconcile(snapshot, state, settings, nanos);
+    AllocationResult result = allocation.reconcile(snapshot, state, settings, nanos);
+    AllocationResult full = Allocation.reconcile(snapshot, state, settings, nanos);
+    assertThat(IncrementalAllocation.summary(result))
+        .as("the small pass")
+        .isEqualTo(IncrementalAllocation.summary(full));
+    assertThat(result.addressesByService()).isEqualTo(full.addressesByService());
     awaited = result.awaitedAddresses();
     state = result.state();
     reasons = result.unassigned();

@@ -22,6 +22,7 @@ import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.Pools;
 import io.herald.model.testing.ServiceBuilder;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.Unannounced;
 import io.herald.placement.owners.Unannounced.Cause;
 import java.util.ArrayList;
@@ -53,7 +54,8 @@ class ServiceConditionsTest {
       Optional.of(Map.of(WEB, new Unannounced(Cause.NO_ENDPOINTS, "no endpoint serves")));
 
   private final List<Event> events = new ArrayList<>();
-  private final ServiceConditions conditions = new ServiceConditions(events::add, "n1");
+  private final ServiceConditions conditions =
+      new ServiceConditions(events::add, "n1", PassCheck.never());
   private AllocationState ledger = AllocationState.EMPTY;
   private ClusterSnapshot snapshot = snapshot();
   private AllocationResult allocation;
@@ -474,6 +476,6 @@ class ServiceConditionsTest {
             List.of(),
             PendingConfiguration.NONE);
     assertThat(ServiceConditions.withExpectedEndpoints(withSlice, allocation.writes()))
-        .isSameAs(withSlice);
+        .isEqualTo(withSlice);
   }
 }

@@ -18,6 +18,7 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -54,8 +55,7 @@ class StatusReportsTest {
 
   @Test
   void announcements_sharedAddress_isOneForEachService() {
-    assertThat(
-            StatusReports.announcements(plan(assignment("192.0.2.1", on("n1", "eth0"), WEB, DNS))))
+    assertThat(announcements(plan(assignment("192.0.2.1", on("n1", "eth0"), WEB, DNS))))
         .containsExactlyInAnyOrder(
             announcement(WEB, on("n1", "eth0")), announcement(DNS, on("n1", "eth0")));
   }
@@ -63,7 +63,7 @@ class StatusReportsTest {
   @Test
   void announcements_bothFamiliesOnOneNode_areOneWithTheInterfacesOfBoth() {
     assertThat(
-            StatusReports.announcements(
+            announcements(
                 plan(
                     assignment("192.0.2.1", on("n1", "eth0"), WEB),
                     assignment("2001:db8::1", on("n1", "eth1"), WEB))))
@@ -73,7 +73,7 @@ class StatusReportsTest {
   @Test
   void announcements_familiesOnTwoNodes_areTwo() {
     assertThat(
-            StatusReports.announcements(
+            announcements(
                 plan(
                     assignment("192.0.2.1", on("n1"), WEB),
                     assignment("2001:db8::1", on("n2"), WEB))))
@@ -84,7 +84,7 @@ class StatusReportsTest {
   void announcements_noNodeAnnounces_areEmpty() {
     Assignment nobody =
         new Assignment(IpAddress.parse("192.0.2.1"), new TreeSet<>(List.of(WEB)), List.of(), 1);
-    assertThat(StatusReports.announcements(plan(nobody))).isEmpty();
+    assertThat(announcements(plan(nobody))).isEmpty();
   }
 
   @Test
@@ -112,5 +112,9 @@ class StatusReportsTest {
     assertThat(reported).hasSize(2);
     assertThat(reported.get(1).pools())
         .containsEntry("lan", new PoolStatus(50, 0, 0, 0, NetworkState.NONE));
+  }
+
+  private static Set<L2Announcement> announcements(Plan plan) {
+    return StatusReports.announcements(plan.assignments().values());
   }
 }

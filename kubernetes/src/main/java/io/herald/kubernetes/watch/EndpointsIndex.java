@@ -2,6 +2,7 @@ package io.herald.kubernetes.watch;
 
 import io.herald.model.net.Hashes;
 import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.PersistentMap;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
@@ -23,11 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class EndpointsIndex {
 
   private final Map<ServiceKey, Map<ServiceKey, Slice>> slices = new HashMap<>();
-  private final Map<ServiceKey, Endpoints> endpointsByService = new HashMap<>();
-  private final Set<ServiceKey> stale = new HashSet<>();
+  private Set<ServiceKey> stale = new HashSet<>();
   private boolean nodesChanged;
   private final Map<Long, String> nodes = new HashMap<>();
-  private Map<ServiceKey, Endpoints> view = Map.of();
+  private PersistentMap<ServiceKey, Endpoints> view = PersistentMap.empty();
 
   void onNode(String name, boolean present) {
     if (present) {
@@ -58,19 +58,12 @@ final class EndpointsIndex {
       stale.addAll(slices.keySet());
       nodesChanged = false;
     }
-    if (!stale.isEmpty()) {
-      for (ServiceKey service : stale) {
-        Map<ServiceKey, Slice> parts = slices.getOrDefault(service, Map.of());
-        if (parts.isEmpty()) {
-          slices.remove(service);
-          endpointsByService.remove(service);
-        } else {
-          endpointsByService.put(service, gather(parts.values()));
-        }
-      }
-      stale.clear();
-      view = Map.copyOf(endpointsByService);
-    }
+    stale.forEach(service -> slices.remove(service, Map.of()));
+    view =
+        view.updated(
+            stale,
+            service -> slices.containsKey(service) ? gather(slices.get(service).values()) : null);
+    stale = new HashSet<>();
     return view;
   }
 

@@ -1,5 +1,6 @@
 package io.herald.kubernetes.watch;
 
+import io.herald.model.snapshot.PersistentMap;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +29,10 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   private int absences;
 
   private boolean noObjectSinceCrdWasMissing;
-  private @Nullable Map<K, V> view;
+  private PersistentMap<K, V> view = PersistentMap.empty();
+
+  /** The keys whose values have changed since {@link #view} was made. */
+  private Set<K> stale = new HashSet<>();
 
   /**
    * Creates an empty cache.
@@ -113,7 +117,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     versions.put(name, version);
     V old = values.put(name, value);
     if (!value.equals(old)) {
-      view = null;
+      stale.add(name);
       listener.onChange(name, old, value);
     }
   }
@@ -122,7 +126,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     versions.remove(name);
     V old = values.remove(name);
     if (old != null) {
-      view = null;
+      stale.add(name);
       listener.onChange(name, old, null);
     }
   }
@@ -182,12 +186,9 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
 
   /** Returns an immutable copy of the cached values, which is reused until something changes. */
   Map<K, V> view() {
-    Map<K, V> current = view;
-    if (current == null) {
-      current = Map.copyOf(values);
-      view = current;
-    }
-    return current;
+    view = view.updated(stale, values::get);
+    stale = new HashSet<>();
+    return view;
   }
 
   /** Receives the changes of cached values. It is called while the cache's lock is held. */

@@ -3,8 +3,10 @@ package io.herald.kubernetes.writers;
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.watch.Sink;
 import io.herald.kubernetes.watch.Stored;
+import io.herald.model.snapshot.PersistentMap;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,10 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
   private final Set<String> deletedUids = Collections.newSetFromMap(new RecentUids());
 
   private boolean listed;
+  private PersistentMap<String, V> view = PersistentMap.empty();
+
+  /** The names of the objects that may have changed since {@link #view} was made. */
+  private Set<String> stale = new HashSet<>();
 
   private static final class RecentUids extends LinkedHashMap<String, Boolean> {
     private static final int MAX_ENTRIES = 1000;
@@ -68,9 +74,9 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
     if (!listed) {
       return Optional.empty();
     }
-    Map<String, V> all = new HashMap<>();
-    objects.forEach((name, entry) -> all.put(name, entry.value()));
-    return Optional.of(all);
+    view = view.updated(stale, name -> value(objects.get(name)));
+    stale = new HashSet<>();
+    return Optional.of(view);
   }
 
   /**
@@ -86,16 +92,19 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
     }
     Entry<V> before = objects.get(name);
     String seenVersion = before == null ? "" : before.seenVersion();
+    stale.add(name);
     objects.put(name, new Entry<>(value, seenVersion, seenVersion.equals(version) ? "" : version));
   }
 
   synchronized void recordDeletion(String name) {
+    stale.add(name);
     objects.remove(name);
   }
 
   @Override
   public void replaceAll(List<Stored<String, V>> all) {
     synchronized (this) {
+      stale.addAll(objects.keySet());
       objects.clear();
       all.forEach(this::observe);
       listed = true;
@@ -127,6 +136,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
         older
             ? new Entry<>(before.value(), version, before.pendingVersion())
             : new Entry<>(object.value(), version, "");
+    stale.add(name);
     objects.put(name, next);
     return next;
   }
@@ -138,6 +148,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
   @Override
   public void remove(Stored<String, V> object) {
     synchronized (this) {
+      stale.add(object.key());
       objects.remove(object.key());
       if (!object.uid().isEmpty()) {
         deletedUids.add(object.uid());
@@ -148,6 +159,7 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
 
   @Override
   public synchronized void absent() {
+    stale.addAll(objects.keySet());
     objects.clear();
     listed = false;
   }

@@ -9,8 +9,11 @@ import io.herald.kubernetes.client.FencedWrites;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.watch.Kind;
 import io.herald.kubernetes.watch.ListWatch;
+import io.herald.model.api.BgpAnnouncement;
+import io.herald.model.api.L2Announcement;
 import io.herald.model.api.StatusReport;
 import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.snapshot.ServiceKey;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,22 +49,37 @@ public final class ReportWriter implements AutoCloseable {
   private final WriterLoop loop =
       new WriterLoop("herald-report", DEBOUNCE, this::write, ReportWriter::logFailure);
 
-  private final List<Statuses> statuses =
-      Stream.of(ServiceStatusKind.values())
-          .map(kind -> new Statuses(kind, new ObjectCache<>(loop::wake)))
-          .toList();
-
+  private final List<Statuses<?>> statuses =
+      List.of(
+          new Statuses<>(
+              ServiceStatusKind.L2,
+              new ObjectCache<>(loop::wake),
+              StatusReport::announcements,
+              new ServiceStatusBacklog<L2Announcement>(ServiceStatus::of)),
+          new Statuses<>(
+              ServiceStatusKind.BGP,
+              new ObjectCache<>(loop::wake),
+              StatusReport::bgpAnnouncements,
+              new ServiceStatusBacklog<BgpAnnouncement>(ServiceStatus::of)));
   private final ObjectCache<PoolStatus> pools = new ObjectCache<>(loop::wake);
   private final List<ListWatch<?>> watches = new ArrayList<>();
   private volatile @Nullable StatusReport latestReport;
 
-  private record Statuses(ServiceStatusKind kind, ObjectCache<ServiceStatusObject> objects) {}
+  private record Statuses<A>(
+      ServiceStatusKind kind,
+      ObjectCache<ServiceStatusObject> objects,
+      Function<StatusReport, Map<ServiceKey, Set<A>>> wanted,
+      ServiceStatusBacklog<A> backlog) {
+    List<ServiceStatusChange> changes(StatusReport report) {
+      return objects.all().map(all -> backlog.changes(wanted.apply(report), all)).orElse(List.of());
+    }
+  }
 
   public ReportWriter(ApiConnection connection, KubernetesSettings settings, Fence fence) {
     this.namespace = settings.namespace();
     this.fencedWrites = new FencedWrites(connection, fence);
     watches.add(watch(connection, settings, "ipaddresspools", PoolStatusObject::read, pools));
-    for (Statuses each : statuses) {
+    for (Statuses<?> each : statuses) {
       watches.add(
           watch(
               connection,
@@ -105,35 +121,19 @@ public final class ReportWriter implements AutoCloseable {
       return;
     }
     writePools(report.pools());
-    for (Statuses each : statuses) {
+    for (Statuses<?> each : statuses) {
       writeStatuses(each, report);
     }
   }
 
-  private void writeStatuses(Statuses statuses, StatusReport report)
+  private void writeStatuses(Statuses<?> statuses, StatusReport report)
       throws ApiException, FenceClosedException, InterruptedException {
-    List<ServiceStatusChange> changes =
-        statuses
-            .objects()
-            .all()
-            .map(
-                objects ->
-                    ServiceStatusChange.between(desiredStatuses(statuses.kind(), report), objects))
-            .orElse(List.of());
-    for (ServiceStatusChange change : changes) {
+    for (ServiceStatusChange change : statuses.changes(report)) {
       if (latestReport != report || loop.isClosed()) {
         return;
       }
       unlessRefused(Map.entry(statuses.kind(), change), () -> write(statuses, change));
     }
-  }
-
-  private static Set<ServiceStatus> desiredStatuses(ServiceStatusKind kind, StatusReport report) {
-    return switch (kind) {
-      case L2 -> report.announcements().stream().map(ServiceStatus::of).collect(Collectors.toSet());
-      case BGP ->
-          report.bgpAnnouncements().stream().map(ServiceStatus::of).collect(Collectors.toSet());
-    };
   }
 
   private void writePools(Map<String, PoolStatus> wanted)
@@ -171,7 +171,7 @@ public final class ReportWriter implements AutoCloseable {
                         + " creates it again"));
   }
 
-  private void write(Statuses statuses, ServiceStatusChange change)
+  private void write(Statuses<?> statuses, ServiceStatusChange change)
       throws ApiException, FenceClosedException {
     if (change instanceof ServiceStatusChange.Create create) {
       create(statuses, create.status());
@@ -183,7 +183,7 @@ public final class ReportWriter implements AutoCloseable {
     }
   }
 
-  private void create(Statuses statuses, ServiceStatus status)
+  private void create(Statuses<?> statuses, ServiceStatus status)
       throws ApiException, FenceClosedException {
     JsonObject created =
         fencedWrites.send(
@@ -199,7 +199,7 @@ public final class ReportWriter implements AutoCloseable {
     patch(statuses, name, status);
   }
 
-  private void patch(Statuses statuses, String name, ServiceStatus status)
+  private void patch(Statuses<?> statuses, String name, ServiceStatus status)
       throws ApiException, FenceClosedException {
     ServiceStatusObject written =
         new ServiceStatusObject(Optional.of(status.subject()), Optional.of(status));

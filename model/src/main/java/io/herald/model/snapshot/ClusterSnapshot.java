@@ -6,6 +6,7 @@ import io.herald.model.config.PendingConfiguration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The state of the cluster's Kubernetes objects, on which the allocator bases its decisions. The
@@ -32,12 +33,23 @@ public record ClusterSnapshot(
     List<ConfigurationProblem> problems,
     PendingConfiguration pending,
     Map<String, String> overBudget) {
+  /** The snapshot of a cluster without any object. */
+  public static final ClusterSnapshot EMPTY =
+      new ClusterSnapshot(
+          Map.of(),
+          Map.of(),
+          Map.of(),
+          Map.of(),
+          Optional.empty(),
+          List.of(),
+          PendingConfiguration.NONE);
+
   public ClusterSnapshot {
     overBudget = Map.copyOf(overBudget);
-    services = Map.copyOf(services);
-    endpoints = Map.copyOf(endpoints);
+    services = PersistentMap.copyOf(services);
+    endpoints = PersistentMap.copyOf(endpoints);
     nodes = Map.copyOf(nodes);
-    namespaceLabels = Map.copyOf(namespaceLabels);
+    namespaceLabels = PersistentMap.copyOf(namespaceLabels);
     problems = List.copyOf(problems);
   }
 
@@ -63,6 +75,11 @@ public record ClusterSnapshot(
         services, others, nodes, namespaceLabels, configuration, problems, pending, overBudget);
   }
 
+  /** Returns a snapshot in which the given Services have other endpoints. */
+  public ClusterSnapshot withChangedEndpoints(Map<ServiceKey, Endpoints> changed) {
+    return withEndpoints(PersistentMap.copyOf(endpoints).updated(changed.keySet(), changed::get));
+  }
+
   public ClusterSnapshot withNodes(Map<String, Node> others) {
     return new ClusterSnapshot(
         services, endpoints, others, namespaceLabels, configuration, problems, pending, overBudget);
@@ -72,6 +89,38 @@ public record ClusterSnapshot(
       Optional<Configuration> active, PendingConfiguration next) {
     return new ClusterSnapshot(
         services, endpoints, nodes, namespaceLabels, active, problems, next, overBudget);
+  }
+
+  /**
+   * Returns the Services that have been created, edited or deleted since an earlier snapshot, or
+   * whose endpoints or namespace's labels have changed.
+   */
+  public Set<ServiceKey> changedServices(ClusterSnapshot earlier) {
+    Set<ServiceKey> changed = PersistentMap.changedKeys(earlier.services, services);
+    changed.addAll(PersistentMap.changedKeys(earlier.endpoints, endpoints));
+    Set<String> relabelled = PersistentMap.changedKeys(earlier.namespaceLabels, namespaceLabels);
+    if (!relabelled.isEmpty()) {
+      services.keySet().stream()
+          .filter(key -> relabelled.contains(key.namespace()))
+          .forEach(changed::add);
+    }
+    return changed;
+  }
+
+  /**
+   * Returns whether {@link #changedServices} covers all that has changed since an earlier snapshot.
+   */
+  public boolean differsOnlyInServices(ClusterSnapshot earlier) {
+    return equals(
+        new ClusterSnapshot(
+            services,
+            endpoints,
+            earlier.nodes,
+            namespaceLabels,
+            earlier.configuration,
+            earlier.problems,
+            earlier.pending,
+            earlier.overBudget));
   }
 
   public Endpoints endpointsOf(ServiceKey service) {

@@ -1,5 +1,6 @@
 package io.herald.model.snapshot;
 
+import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.Hashes;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 public record ServiceKey(String namespace, String name) implements Comparable<ServiceKey> {
 
   public static final ServiceKey API_SERVER = new ServiceKey("default", "kubernetes");
+
+  /** Returns the key of the Service that an event regards. */
+  public static ServiceKey of(ObjectRef service) {
+    return new ServiceKey(service.namespace(), service.name());
+  }
 
   public static ServiceKey parse(String text) {
     int slash = text.indexOf('/');

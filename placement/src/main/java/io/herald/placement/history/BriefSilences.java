@@ -58,11 +58,11 @@ public final class BriefSilences {
       return snapshot;
     }
 
-    Map<ServiceKey, Endpoints> endpoints = new HashMap<>(snapshot.endpoints());
+    Map<ServiceKey, Endpoints> endpoints = new HashMap<>();
     tolerated.forEach(
         (service, nodes) ->
             endpoints.put(service, snapshot.endpointsOf(service).tolerating(nodes.keySet())));
-    return snapshot.withEndpoints(endpoints);
+    return snapshot.withChangedEndpoints(endpoints);
   }
 
   /** Returns whether a node is tolerated, so that a later snapshot may differ by time alone. */

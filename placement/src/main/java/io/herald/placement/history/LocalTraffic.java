@@ -65,6 +65,11 @@ public final class LocalTraffic {
   private final Map<ServiceKey, Map<String, Long>> unseenLosses = new HashMap<>();
 
   private final Map<ProxyCheck, Long> pendingChecks = new HashMap<>();
+
+  /** The Services that had a ready pod on a node that was not verified, in the last snapshot. */
+  private Set<ServiceKey> unverified = Set.of();
+
+  private ClusterSnapshot last = ClusterSnapshot.EMPTY;
   private boolean initialized;
 
   /**
@@ -74,18 +79,26 @@ public final class LocalTraffic {
    */
   public List<ProxyCheck> update(
       ClusterSnapshot snapshot, Map<String, SpeakerReport> speakers, long nanos) {
-    Set<ServiceKey> local = new HashSet<>();
+    Set<ServiceKey> changed = snapshot.changedServices(last);
+    last = snapshot;
+    changed.addAll(unverified);
+    unverified = new HashSet<>();
     List<ProxyCheck> checks = new ArrayList<>();
-    for (Service service : snapshot.services().values()) {
-      if (service.localTrafficOnly() && service.healthCheckNodePort() != 0) {
-
-        local.add(service.key());
+    for (ServiceKey key : changed) {
+      Service service = snapshot.services().get(key);
+      if (service == null || !service.localTrafficOnly() || service.healthCheckNodePort() == 0) {
+        readyNodes.remove(key);
+        servingNodes.remove(key);
+      } else {
         Endpoints endpoints = snapshot.endpointsOf(service.key());
         readyNodes.getOrDefault(service.key(), Set.of()).stream()
             .filter(node -> !endpoints.servingNodes().contains(node))
             .forEach(node -> lossesOf(service.key()).put(node, nanos));
         Set<String> ready = verified(readyNodes, service.key(), endpoints.readyNodes());
         verified(servingNodes, service.key(), endpoints.servingNodes());
+        if (!ready.containsAll(endpoints.readyNodes())) {
+          unverified.add(key);
+        }
         for (String node : endpoints.readyNodes()) {
           SpeakerReport speaker = speakers.get(node);
           if (speaker != null && !ready.contains(node)) {
@@ -100,8 +113,6 @@ public final class LocalTraffic {
       }
     }
     initialized = true;
-    readyNodes.keySet().retainAll(local);
-    servingNodes.keySet().retainAll(local);
     unseenLosses.values().forEach(nodes -> nodes.values().removeIf(at -> !isRecent(at, nanos)));
     unseenLosses.values().removeIf(Map::isEmpty);
     pendingChecks.keySet().retainAll(Set.copyOf(checks));
@@ -210,15 +221,15 @@ public final class LocalTraffic {
     if (pendingChecks.isEmpty()) {
       return snapshot;
     }
-    Map<ServiceKey, Endpoints> endpoints = new HashMap<>(snapshot.endpoints());
+    Map<ServiceKey, Endpoints> endpoints = new HashMap<>();
     for (ProxyCheck check : pendingChecks.keySet()) {
-      if (!concernsOwner(check, snapshot, plan)) {
-        endpoints.computeIfPresent(check.service(), (service, all) -> without(check, all));
+      ServiceKey key = check.service();
+      if (!concernsOwner(check, snapshot, plan) && snapshot.endpoints().containsKey(key)) {
+        endpoints.put(key, without(check, endpoints.getOrDefault(key, snapshot.endpointsOf(key))));
       }
     }
-    endpoints.replaceAll(
-        (service, left) -> left.servingNodes().isEmpty() ? snapshot.endpointsOf(service) : left);
-    return snapshot.withEndpoints(endpoints);
+    endpoints.values().removeIf(left -> left.servingNodes().isEmpty());
+    return snapshot.withChangedEndpoints(endpoints);
   }
 
   /**

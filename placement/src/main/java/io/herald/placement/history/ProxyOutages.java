@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -71,7 +70,7 @@ final class ProxyOutages {
   /** The time of each Service's last change. The first snapshot counts as a change of all. */
   private final Map<ServiceKey, Long> changedAt = new HashMap<>();
 
-  private Optional<ClusterSnapshot> last = Optional.empty();
+  private ClusterSnapshot last = ClusterSnapshot.EMPTY;
 
   /** Returns the state of the rules on each node whose proxy is down. */
   Map<String, FrozenRules> update(ClusterSnapshot snapshot, ServiceProxies proxies, long now) {
@@ -155,20 +154,17 @@ final class ProxyOutages {
   }
 
   private void recordChanges(ClusterSnapshot snapshot, long now) {
-    changedAt.keySet().retainAll(snapshot.services().keySet());
-    for (Service service : snapshot.services().values()) {
-      boolean changed =
-          last.flatMap(
-                  before ->
-                      Optional.ofNullable(before.services().get(service.key()))
-                          .map(old -> ProxyRules.of(old, before)))
-              .map(old -> old.differFrom(ProxyRules.of(service, snapshot)))
-              .orElse(true);
-      if (changed) {
-        changedAt.put(service.key(), now);
+    for (ServiceKey key : snapshot.changedServices(last)) {
+      Service service = snapshot.services().get(key);
+      Service old = last.services().get(key);
+      if (service == null) {
+        changedAt.remove(key);
+      } else if (old == null
+          || ProxyRules.of(old, last).differFrom(ProxyRules.of(service, snapshot))) {
+        changedAt.put(key, now);
       }
     }
-    last = Optional.of(snapshot);
+    last = snapshot;
   }
 
   private static Set<Rule> rules(ClusterSnapshot snapshot) {

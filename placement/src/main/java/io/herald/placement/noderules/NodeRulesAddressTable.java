@@ -9,6 +9,7 @@ import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.OtherPods;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
+import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
@@ -40,8 +41,8 @@ import java.util.stream.Stream;
  * Builds the table of addresses and pods from which the speakers derive their nftables rules. The
  * table lists each announced address with its ports, pods, source ranges and gateway, and is
  * replicated to all speakers beside the plan. The rules use it to send no traffic to the pods of
- * dead nodes, answer ping, use virtual MAC addresses, and send replies through a gateway. The table
- * is rebuilt for each update.
+ * dead nodes, answer ping, use virtual MAC addresses, and send replies through a gateway. {@link
+ * IncrementalAddressTable} keeps it up to date.
  */
 public final class NodeRulesAddressTable {
   /**
@@ -75,32 +76,49 @@ public final class NodeRulesAddressTable {
   private final AddressHolders holders;
   private final Set<IpAddress> virtual;
 
-  private NodeRulesAddressTable(SpreadInput input, Set<IpAddress> virtual) {
+  /** The space that each address asks for in its part of the table, whether it gets it or not. */
+  private final Map<IpAddress, Integer> demands = new HashMap<>();
+
+  /**
+   * Prepares the entries of some addresses. They are right if each part of the table is either
+   * complete, or has space for all its addresses.
+   *
+   * @param holding returns the Services whose status has an address
+   */
+  NodeRulesAddressTable(
+      SpreadInput input,
+      Set<IpAddress> virtual,
+      Set<IpAddress> addresses,
+      Function<IpAddress, List<ServiceKey>> holding) {
     this.virtual = virtual;
     snapshot = input.snapshot();
     plan = input.plan();
     holders = new AddressHolders(snapshot.nodes(), input.speakers().values());
     snapshot.nodes().keySet().forEach(node -> nodeNames.put(Hashes.name(node), node));
-    input
-        .plan()
-        .assignments()
-        .forEach((address, planned) -> users.put(address, new TreeSet<>(planned.services())));
-    input
-        .routed()
-        .forEach(
-            routed ->
-                users
-                    .computeIfAbsent(routed.address(), unused -> new TreeSet<>())
-                    .add(routed.service()));
-    for (Service service : snapshot.services().values()) {
-      service
-          .ingress()
-          .forEach(
-              address ->
-                  holdingServices
-                      .computeIfAbsent(address, unused -> new ArrayList<>())
-                      .add(service));
+    addresses.forEach(
+        address ->
+            plan.assignment(address)
+                .ifPresent(planned -> users.put(address, new TreeSet<>(planned.services()))));
+    for (RoutedAddress routed : input.routed()) {
+      if (addresses.contains(routed.address())) {
+        users.computeIfAbsent(routed.address(), unused -> new TreeSet<>()).add(routed.service());
+      }
     }
+    users
+        .keySet()
+        .forEach(
+            address ->
+                holdingServices.put(
+                    address,
+                    holding.apply(address).stream()
+                        .sorted()
+                        .map(snapshot.services()::get)
+                        .toList()));
+  }
+
+  /** Returns the space that each address has asked for in {@link #entries}. */
+  Map<IpAddress, Integer> demands() {
+    return demands;
   }
 
   /**
@@ -149,23 +167,13 @@ public final class NodeRulesAddressTable {
   }
 
   /**
-   * Returns what the speakers' nftables rules need to know about each announced address, sorted by
-   * address.
-   *
-   * @param virtual the addresses that get a virtual MAC address
-   */
-  public static List<NodeRulesAddress> of(SpreadInput input, Set<IpAddress> virtual) {
-    return new NodeRulesAddressTable(input, virtual).entries();
-  }
-
-  /**
    * Returns the table entry of each announced address. The table is replicated in parts, and if a
    * part would exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges.
    * For those addresses, the nodes neither avoid pods on dead nodes nor answer ping. The other
    * pods, and then the sampled ports, get only the space that is left, so that they never displace
    * those features.
    */
-  private List<NodeRulesAddress> entries() {
+  List<NodeRulesAddress> entries() {
     Map<IpAddress, Integer> sizes = new HashMap<>();
     users
         .keySet()
@@ -230,7 +238,8 @@ public final class NodeRulesAddressTable {
   }
 
   /** Reserves space in the part of an address, and returns false if there is not enough. */
-  private static boolean reserve(int[] used, IpAddress address, int size) {
+  private boolean reserve(int[] used, IpAddress address, int size) {
+    demands.merge(address, size, Integer::sum);
     int part = Table.partOf(address);
     boolean fits = used[part] + size <= MAX_PER_PART;
     used[part] += fits ? size : 0;

@@ -7,11 +7,16 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.Annotations;
+import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -21,33 +26,37 @@ import java.util.TreeMap;
  * address later only to separate them.
  */
 public final class CrowdedAddresses {
-  private CrowdedAddresses() {}
+  /** The Services that ask for several addresses. */
+  private final Set<ServiceKey> asking = new HashSet<>();
+
+  private ClusterSnapshot last = ClusterSnapshot.EMPTY;
 
   /**
    * Returns a warning event for each Service, IP family and node where the node owns more than one
    * of the Service's addresses. {@code source} is the node that the events name as their source.
    */
-  public static List<Event> warnings(PlacementInput input, Plan plan, String source) {
+  public List<Event> warnings(PlacementInput input, Plan plan, String source) {
+    Map<ServiceKey, Service> services = input.snapshot().services();
+    for (ServiceKey key : input.snapshot().changedServices(last)) {
+      if (Optional.ofNullable(services.get(key)).flatMap(Annotations::addresses).isPresent()) {
+        asking.add(key);
+      } else {
+        asking.remove(key);
+      }
+    }
+    last = input.snapshot();
     List<Event> warnings = new ArrayList<>();
-    input
-        .addressesByService()
-        .forEach(
-            (key, addresses) -> {
-              Service service = input.snapshot().services().get(key);
-              if (addresses.size() > 1
-                  && service != null
-                  && Annotations.addresses(service).isPresent()) {
-                for (IpFamily family : IpFamily.values()) {
-                  byOwner(addresses, family, plan)
-                      .forEach(
-                          (node, owned) -> {
-                            if (owned.size() > 1) {
-                              warnings.add(warning(service, node, owned, source));
-                            }
-                          });
-                }
-              }
-            });
+    for (ServiceKey key : asking) {
+      for (IpFamily family : IpFamily.values()) {
+        byOwner(input.addressesByService().getOrDefault(key, List.of()), family, plan)
+            .forEach(
+                (node, owned) -> {
+                  if (owned.size() > 1) {
+                    warnings.add(warning(services.get(key), node, owned, source));
+                  }
+                });
+      }
+    }
     return warnings;
   }
 

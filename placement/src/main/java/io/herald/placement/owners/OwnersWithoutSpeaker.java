@@ -54,6 +54,9 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
       PlacementInput input,
       Collection<SpeakerReport> speakersDown,
       PlacementSettings settings) {
+    if (speakersDown.isEmpty()) {
+      return new OwnersWithoutSpeaker(withUnreachableOwners, placed.plan());
+    }
     Set<String> nodes = speakersDown.stream().map(SpeakerReport::node).collect(Collectors.toSet());
     List<Assignment> affectedAssignments =
         withUnreachableOwners.plan().assignments().values().stream()
@@ -65,7 +68,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
             .toList();
     List<Assignment> unowned =
         withUnreachableOwners.plan().assignments().values().stream()
-            .filter(planned -> !nodes.isEmpty() && planned.owner().isEmpty())
+            .filter(planned -> planned.owner().isEmpty())
             .filter(
                 planned ->
                     input
@@ -153,10 +156,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
   private static Stream<Event> disturbances(PlacementResult result, Set<ServiceKey> services) {
     return result.events().stream()
         .filter(event -> event.reason().equals(EventReason.MOVE_DISTURBS_CLIENTS.label()))
-        .filter(
-            event ->
-                services.contains(
-                    new ServiceKey(event.regarding().namespace(), event.regarding().name())));
+        .filter(event -> services.contains(ServiceKey.of(event.regarding())));
   }
 
   /**

@@ -73,11 +73,12 @@ final class Ownership {
   private final MoveExplanations explanations;
   private final MoveProposals proposals;
 
-  private final AddressCounts owned = new AddressCounts();
+  private final AddressCounts owned;
   private final Map<IpAddress, Choice> choices = new HashMap<>();
   private final List<Event> events = new ArrayList<>();
 
-  Ownership(PlacementInput input, String allocatorNode) {
+  Ownership(PlacementInput input, String allocatorNode, NodeLoad others) {
+    owned = others.owned();
     this.allocatorNode = allocatorNode;
     previous = input.previous();
     inUse = input.inUse();

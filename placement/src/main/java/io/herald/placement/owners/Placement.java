@@ -47,10 +47,10 @@ import java.util.stream.Stream;
  * {@link MoveGate} accepts the harm. Failover does not wait for the allocator: a standby takes over
  * by itself and reports it, and the next plan confirms that node as the owner.
  *
- * <p>Placement does no I/O, reads no clock and keeps no state. Every plan is computed in full from
- * a {@link PlacementInput}, so a new allocator is no special case. Rules that depend on time are
- * applied to that input beforehand. The result includes an explanation for each address, which
- * operators see.
+ * <p>Placement does no I/O, reads no clock and keeps no state. A whole plan can be computed from a
+ * {@link PlacementInput}, so a new allocator is no special case; {@link IncrementalPlacement} gives
+ * it only the addresses that have changed. Rules that depend on time are applied to that input
+ * beforehand. The result includes an explanation for each address, which operators see.
  *
  * <p>A node whose speaker has no report in the input counts as dead here, although it may only be
  * cut off or have its speaker restarted. The caller corrects the result for these cases with {@link
@@ -67,10 +67,20 @@ public final class Placement {
    */
   public static PlacementResult place(
       PlacementInput input, PlacementSettings settings, PlanVersion version) {
+    return place(input, settings, version, new NodeLoad());
+  }
+
+  /**
+   * Places the addresses of the input beside others that stay where they are.
+   *
+   * @param load counts those other addresses. The placed ones are added to it
+   */
+  static PlacementResult place(
+      PlacementInput input, PlacementSettings settings, PlanVersion version, NodeLoad load) {
     return input
         .snapshot()
         .configuration()
-        .map(configuration -> place(input, configuration, settings, version))
+        .map(configuration -> place(input, configuration, settings, version, load))
         .orElseGet(() -> noChange(input.previous()));
   }
 
@@ -147,15 +157,17 @@ public final class Placement {
       PlacementInput input,
       Configuration configuration,
       PlacementSettings settings,
-      PlanVersion version) {
+      PlanVersion version,
+      NodeLoad load) {
     Eligibility eligibility = new Eligibility(input, configuration, settings);
     List<EvaluatedAddress> evaluatedAddresses = new ArrayList<>();
     byAddress(input)
         .forEach(
             (address, services) -> evaluatedAddresses.add(eligibility.evaluate(address, services)));
-    Ownership ownership = new Ownership(input, settings.node());
+    Ownership ownership = new Ownership(input, settings.node(), load);
     List<PlacedAddress> all = ownership.place(evaluatedAddresses);
-    Standbys standbys = new Standbys(all, ownership.addressCounts());
+    Standbys standbys = new Standbys(all, ownership.addressCounts(), load);
+    all.forEach(placed -> record(placed, standbys, load));
     List<Assignment> assignments =
         all.stream().map(placed -> assignment(placed, standbys, settings.maxCandidates())).toList();
     TreeMap<IpAddress, String> explanations = new TreeMap<>();
@@ -184,6 +196,18 @@ public final class Placement {
     }
     return new PlacementResult(
         plan, explanations, addresses, services, ownership.nodesWithLocalPods(), events);
+  }
+
+  private static void record(PlacedAddress placed, Standbys standbys, NodeLoad load) {
+    Optional<String> first =
+        standbys.of(placed.address()).stream().findFirst().map(EligibleNode::node);
+    placed
+        .owner()
+        .ifPresent(
+            owner ->
+                load.record(
+                    placed.address(),
+                    new NodeLoad.Role(owner.node(), placed.evaluated().followsPods(), first)));
   }
 
   private static SortedMap<IpAddress, Unannounced> unannounced(List<PlacedAddress> all) {

@@ -9,6 +9,7 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The inputs for computing a {@link Plan}, which says which node announces each address.
@@ -56,6 +57,20 @@ public record PlacementInput(
         PodTimeline.NONE,
         Map.of(),
         Set.of());
+  }
+
+  PlacementInput withAddresses(Map<ServiceKey, List<IpAddress>> some) {
+    return new PlacementInput(
+        snapshot, some, speakers, previous, claims, inUse, pods, unserved, placedEarly);
+  }
+
+  /** Returns the addresses about which this input says more than the snapshot and the plan do. */
+  List<IpAddress> namedAddresses() {
+    return Stream.concat(
+            claims.stream().map(Claim::address),
+            Stream.of(inUse, pods.stableNodes().keySet(), unserved.keySet(), placedEarly)
+                .flatMap(Set::stream))
+        .toList();
   }
 
   /**

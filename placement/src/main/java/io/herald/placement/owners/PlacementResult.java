@@ -7,7 +7,6 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 
 /**
  * A {@link Plan}, which says which node announces each address, and the reasons for it.
@@ -25,8 +24,8 @@ import java.util.SortedMap;
  */
 public record PlacementResult(
     Plan plan,
-    SortedMap<IpAddress, String> explanations,
-    SortedMap<IpAddress, Unannounced> unannounced,
+    Map<IpAddress, String> explanations,
+    Map<IpAddress, Unannounced> unannounced,
     Map<ServiceKey, Unannounced> unannouncedServices,
     Map<IpAddress, Set<String>> nodesWithLocalPods,
     List<Event> events) {}

@@ -2,8 +2,12 @@ package io.herald.placement.owners;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.incremental.Differences;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The facts about the Services' pods that {@link Placement} needs and that depend on time.
@@ -31,4 +35,16 @@ public record PodTimeline(
 
   public static final PodTimeline NONE =
       new PodTimeline(Map.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+
+  /** Returns the Services about which an earlier timeline said something else. */
+  List<ServiceKey> changedServices(PodTimeline earlier) {
+    return Stream.<Function<PodTimeline, Set<ServiceKey>>>of(
+            PodTimeline::starting,
+            PodTimeline::replaced,
+            PodTimeline::lost,
+            PodTimeline::deselected,
+            PodTimeline::unreadyTooLong)
+        .flatMap(fact -> Differences.between(fact.apply(earlier), fact.apply(this)).stream())
+        .toList();
+  }
 }

@@ -97,11 +97,12 @@ final class Standbys {
   }
 
   private final AddressCounts ownedCounts;
-  private final AddressCounts firstStandbyCounts = new AddressCounts();
+  private final AddressCounts firstStandbyCounts;
   private final Map<GroupKey, Set<EligibleNode>> groups = new HashMap<>();
   private final Map<IpAddress, List<EligibleNode>> ordered = new HashMap<>();
 
-  Standbys(List<PlacedAddress> all, AddressCounts ownedCounts) {
+  Standbys(List<PlacedAddress> all, AddressCounts ownedCounts, NodeLoad others) {
+    firstStandbyCounts = others.firstStandbys();
     this.ownedCounts = ownedCounts;
     Map<Batch, List<AddressStandbys>> batches = new TreeMap<>(Batch.ORDER);
     for (PlacedAddress placed : all) {
@@ -116,7 +117,9 @@ final class Standbys {
                     .add(row);
               });
     }
-    batches.values().forEach(this::distribute);
+    batches.forEach(
+        (batch, rows) ->
+            distribute(rows, others.firstStandbys(batch.owner(), batch.followsPods())));
   }
 
   /** Returns the standbys of {@code address}, in the order in which they take over. */
@@ -173,8 +176,7 @@ final class Standbys {
     return StableHash.of(node, "");
   }
 
-  private void distribute(List<AddressStandbys> rows) {
-    AddressCounts counts = new AddressCounts();
+  private void distribute(List<AddressStandbys> rows, AddressCounts counts) {
     for (AddressStandbys row : rows) {
       row.first = former(row);
       row.first.ifPresent(first -> counts.add(first.node(), 1));

@@ -5,11 +5,15 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.history.Cordons;
+import io.herald.placement.incremental.Differences;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.CrowdedAddresses;
+import io.herald.placement.owners.IncrementalPlacement;
 import io.herald.placement.owners.OwnersWithoutSpeaker;
 import io.herald.placement.owners.Placement;
 import io.herald.placement.owners.PlacementInput;
@@ -51,6 +55,9 @@ public final class Planner {
   private final StablePods stablePods = new StablePods();
   private final PodChanges podChanges = new PodChanges();
   private final UnservedAddresses unserved = new UnservedAddresses();
+  private final CrowdedAddresses crowded = new CrowdedAddresses();
+  private final IncrementalPlacement placement;
+  private final ProbeTargetChoice probeTargets;
   private final EarlyPlacements early;
 
   private final PlanVersion firstContinuation;
@@ -66,7 +73,14 @@ public final class Planner {
    *     still be starting
    * @param random chooses the gap in the sequence of versions
    */
-  public Planner(Plan previous, boolean coldStart, PlacementSettings settings, Random random) {
+  public Planner(
+      Plan previous,
+      boolean coldStart,
+      PlacementSettings settings,
+      Random random,
+      PassCheck check) {
+    placement = new IncrementalPlacement(settings, check);
+    probeTargets = new ProbeTargetChoice(check);
     this.settings = settings;
     early = new EarlyPlacements(previous, coldStart);
     firstContinuation = previous.version().nextAfterGap(random);
@@ -94,34 +108,34 @@ public final class Planner {
   /** Computes the next plan, which {@link #plan} then returns. */
   public Planned place(PlannerInput now) {
     PlacementInput input = withHistory(now);
-    PlacementResult placed = Placement.place(input, settings, nextVersion(now.term()));
+    PlanVersion version = nextVersion(now.term());
+    PlacementResult placed = placement.place(input, version);
     PlacementResult withUnreachableOwners =
         UnreachableOwners.keep(placed, input, now.speakers().missing(), settings);
     OwnersWithoutSpeaker corrected =
         OwnersWithoutSpeaker.correct(
             placed, withUnreachableOwners, input, now.speakers().missingOnLiveNodes(), settings);
-    PlacementResult placement = corrected.result();
-    stablePods.update(placement.nodesWithLocalPods(), now.nanos());
+    PlacementResult result = corrected.result();
+    stablePods.update(result.nodesWithLocalPods(), now.nanos());
     for (IpAddress address : input.unserved().keySet()) {
       plan.assignment(address)
           .flatMap(Assignment::owner)
           .ifPresent(owner -> stablePods.avoid(address, owner.node()));
     }
-    if (!corrected.observedPlan().sameContent(observedPlan)) {
+    if (!sameAddresses(corrected.observedPlan(), observedPlan)) {
       observedPlan = corrected.observedPlan();
     }
-    Plan next =
-        placement
-            .plan()
-            .withProbeTargets(
-                ProbeTargets.pick(
-                    input.snapshot(), placement.plan(), now.routed(), input.speakers()));
-    boolean changed = !next.sameContent(plan);
+    List<ProbeTarget> targets = probeTargets.update(input, result.plan(), now.routed());
+    boolean changed = !sameAddresses(result.plan(), plan) || !targets.equals(plan.probeTargets());
     if (changed) {
-      plan = next;
+      plan = new Plan(version, result.plan().assignments(), result.plan().pools(), targets);
       hasPlanned = true;
     }
-    return new Planned(input, placement, changed, newEvents(input, placement));
+    return new Planned(input, result, changed, newEvents(input, result));
+  }
+
+  private static boolean sameAddresses(Plan one, Plan other) {
+    return Differences.between(one, other).isEmpty() && one.pools().equals(other.pools());
   }
 
   /** Records the input in the planner's history, and returns it with what that history yields. */
@@ -141,15 +155,15 @@ public final class Planner {
         speakers.live(),
         plan,
         now.claims(),
-        now.inUse(),
+        Set.copyOf(now.inUse()),
         podChanges.timeline(stablePods.stablePodNodes(nanos), nanos),
         unserved.update(speakers.live(), plan, nanos),
         early.update(reported, speakers.expected(), snapshot.nodes().size(), plan, nanos));
   }
 
-  private List<Event> newEvents(PlacementInput input, PlacementResult placement) {
-    List<Event> events = new ArrayList<>(placement.events());
-    events.addAll(CrowdedAddresses.warnings(input, placement.plan(), settings.node()));
+  private List<Event> newEvents(PlacementInput input, PlacementResult result) {
+    List<Event> events = new ArrayList<>(result.events());
+    events.addAll(crowded.warnings(input, result.plan(), settings.node()));
     Set<Event> known = lastEvents;
     lastEvents = Set.copyOf(events);
     events.removeIf(known::contains);

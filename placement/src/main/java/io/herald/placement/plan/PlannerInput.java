@@ -5,6 +5,7 @@ import io.herald.model.plan.Claim;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.PersistentMap;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,10 @@ public record PlannerInput(
     List<RoutedAddress> routed,
     long term,
     long nanos) {
+
+  public PlannerInput {
+    addresses = PersistentMap.copyOf(addresses);
+  }
 
   /**
    * The state of the cluster's speakers.

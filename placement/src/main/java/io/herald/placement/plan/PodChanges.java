@@ -4,6 +4,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.PersistentMap;
 import io.herald.model.snapshot.PodState;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
@@ -87,6 +88,7 @@ final class PodChanges {
 
   private final NodeLosses outages = new NodeLosses();
   private Optional<ClusterSnapshot> last = Optional.empty();
+  private Map<ServiceKey, List<IpAddress>> addresses = Map.of();
 
   /** Records the changes since the last input. {@code plan} is the current plan. */
   void update(PlannerInput input, Plan plan) {
@@ -96,7 +98,11 @@ final class PodChanges {
     long now = input.nanos();
     outages.update(input.speakers(), snapshot.nodes().keySet(), now);
     unreadySince.keySet().removeIf(service -> !snapshot.endpointsOf(service).isUnready());
-    for (ServiceKey service : input.addresses().keySet()) {
+    Set<ServiceKey> changed = PersistentMap.changedKeys(addresses, input.addresses());
+    addresses = input.addresses();
+    changed.addAll(snapshot.changedServices(previous));
+    changed.removeIf(service -> !addresses.containsKey(service));
+    for (ServiceKey service : changed) {
       Endpoints after = snapshot.endpointsOf(service);
       Endpoints before = previous.endpointsOf(service);
       if (after.isUnready()) {

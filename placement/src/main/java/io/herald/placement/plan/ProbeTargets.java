@@ -115,16 +115,53 @@ final class ProbeTargets {
       Plan plan,
       List<RoutedAddress> routed,
       Collection<SpeakerReport> speakers) {
-    ProbeTargets targets = new ProbeTargets(snapshot, speakers);
-    for (Assignment assignment : plan.assignments().values()) {
+    return among(snapshot, plan.assignments().values(), routed, speakers).targets();
+  }
+
+  /** Chooses from the Services at the given addresses. */
+  static ProbeTargets among(
+      ClusterSnapshot snapshot,
+      Collection<Assignment> assignments,
+      List<RoutedAddress> routed,
+      Collection<SpeakerReport> speakers) {
+    ProbeTargets choice = new ProbeTargets(snapshot, speakers);
+    for (Assignment assignment : assignments) {
       if (assignment.owner().isPresent()) {
-        assignment.services().forEach(key -> targets.offer(key, assignment.address()));
+        assignment.services().forEach(key -> choice.offer(key, assignment.address()));
       }
     }
-    routed.forEach(route -> targets.offer(route.service(), route.address()));
+    routed.forEach(route -> choice.offer(route.service(), route.address()));
+    return choice;
+  }
+
+  /** Returns the Services that have a place in a group. */
+  Set<ServiceKey> members() {
+    return groups.values().stream()
+        .flatMap(TreeSet::stream)
+        .map(option -> option.service().key())
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns whether a Service has lost the place that it had in an earlier choice. Any Service may
+   * then be the best for that place.
+   */
+  boolean hasVacancySince(ProbeTargets earlier) {
+    return earlier.groups.entrySet().stream()
+        .anyMatch(
+            group ->
+                group.getValue().stream().anyMatch(option -> !hasPlace(group.getKey(), option)));
+  }
+
+  private boolean hasPlace(Group group, Option option) {
+    TreeSet<Option> members = groups.get(group);
+    return members != null && members.contains(option);
+  }
+
+  List<ProbeTarget> targets() {
 
     Map<Option, SortedSet<String>> chosen = new TreeMap<>(ORDER);
-    targets.groups.forEach(
+    groups.forEach(
         (group, options) -> {
           for (Option option : options) {
             SortedSet<String> nodes = chosen.computeIfAbsent(option, unused -> new TreeSet<>());

@@ -6,21 +6,24 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.routing.Offer;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.PersistentMap;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.PlacementSettings;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Computes the BGP routes with {@link RoutingDecision} each time the allocator plans, and publishes
- * the resulting Kubernetes events. It compares each result with the previous one, so that no event
- * is repeated. Not thread-safe.
+ * Computes the BGP routes with {@link RoutingDecision} for the Services that have changed, and
+ * publishes the resulting Kubernetes events. It compares each result with the previous one, so that
+ * no event is repeated. Not thread-safe.
  */
 public final class Routes {
 
@@ -32,17 +35,25 @@ public final class Routes {
   private Set<Event> publishedWarnings = Set.of();
 
   /**
-   * The Services that were advertised over BGP according to the previous call of {@link #route}.
+   * The UID of each Service that was advertised over BGP according to the previous call of {@link
+   * #route}.
    */
-  private Set<Announced> announced = Set.of();
+  private final Map<ServiceKey, String> announced = new HashMap<>();
 
-  private boolean initialized;
+  private final PassCheck check;
+  private Optional<Last> last = Optional.empty();
 
-  private record Announced(ServiceKey service, String uid) {}
+  /** The inputs of the previous call of {@link #route}, and its result. */
+  private record Last(
+      ClusterSnapshot snapshot,
+      Map<ServiceKey, List<IpAddress>> held,
+      Routers routers,
+      RoutingResult result) {}
 
-  public Routes(PlacementSettings settings, Consumer<Event> publish) {
+  public Routes(PlacementSettings settings, Consumer<Event> publish, PassCheck check) {
     this.settings = settings;
     this.publish = publish;
+    this.check = check;
   }
 
   /**
@@ -51,11 +62,44 @@ public final class Routes {
    */
   public RoutingResult route(
       ClusterSnapshot snapshot, Map<ServiceKey, List<IpAddress>> held, Routers routers) {
-    RoutingResult result = RoutingDecision.decide(snapshot, held, routers, settings);
+    Optional<RoutingResult> small =
+        last.filter(
+                before ->
+                    snapshot.differsOnlyInServices(before.snapshot())
+                        && routers.equals(before.routers()))
+            .map(before -> smallPass(before, snapshot, held));
+    RoutingResult result =
+        small
+            .filter(unchecked -> !check.isDue())
+            .orElseGet(() -> fullPass(snapshot, held, routers));
+    if (check.isDue()) {
+      small.ifPresent(checked -> check.compare("routes", checked.facts(), result.facts()));
+    }
     result.warnings().stream().filter(event -> !publishedWarnings.contains(event)).forEach(publish);
     publishedWarnings = Set.copyOf(result.warnings());
-    reportNew(result, snapshot);
+    last = Optional.of(new Last(snapshot, PersistentMap.copyOf(held), routers, result));
     return result;
+  }
+
+  private RoutingResult fullPass(
+      ClusterSnapshot snapshot, Map<ServiceKey, List<IpAddress>> held, Routers routers) {
+    RoutingResult result = RoutingDecision.decide(snapshot, held, routers, settings);
+    reportNew(Set.copyOf(announced.keySet()), result, snapshot);
+    return result;
+  }
+
+  private RoutingResult smallPass(
+      Last before, ClusterSnapshot snapshot, Map<ServiceKey, List<IpAddress>> held) {
+    Set<ServiceKey> changed = snapshot.changedServices(before.snapshot());
+    changed.addAll(PersistentMap.changedKeys(before.held(), held));
+    RoutingResult part =
+        RoutingDecision.decide(
+            snapshot,
+            PersistentMap.<ServiceKey, List<IpAddress>>empty().updated(changed, held::get),
+            before.routers(),
+            settings);
+    reportNew(changed, part, snapshot);
+    return before.result().replacing(changed, part);
   }
 
   /**
@@ -73,19 +117,20 @@ public final class Routes {
    * One event covers all nodes, since a hundred may advertise a new Service at once. The first call
    * publishes nothing, so that a new allocator does not repeat the events of all Services.
    */
-  private void reportNew(RoutingResult result, ClusterSnapshot snapshot) {
-    Set<Announced> next = new HashSet<>();
+  private void reportNew(Set<ServiceKey> decided, RoutingResult result, ClusterSnapshot snapshot) {
+    Map<ServiceKey, String> next = new HashMap<>();
     for (RoutedAddress routed : result.addresses()) {
       Service service = snapshot.services().get(routed.service());
-      if (service != null && !result.unannounced().containsKey(service.key())) {
-        Announced entry = new Announced(service.key(), service.uid());
-        if (next.add(entry) && initialized && !announced.contains(entry)) {
-          publish.accept(event(service, nodes(routed)));
-        }
+      if (service != null
+          && !result.unannounced().containsKey(service.key())
+          && next.put(service.key(), service.uid()) == null
+          && last.isPresent()
+          && !service.uid().equals(announced.get(service.key()))) {
+        publish.accept(event(service, nodes(routed)));
       }
     }
-    announced = next;
-    initialized = true;
+    decided.forEach(announced::remove);
+    announced.putAll(next);
   }
 
   private static TreeSet<String> nodes(RoutedAddress routed) {

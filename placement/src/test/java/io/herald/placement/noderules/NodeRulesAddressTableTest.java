@@ -30,6 +30,7 @@ import io.herald.model.snapshot.ServicePort;
 import io.herald.model.table.Table;
 import io.herald.model.testing.Pools;
 import io.herald.model.testing.ServiceBuilder;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.spread.SpreadInput;
 import io.herald.placement.spread.SpreadSettings;
 import java.io.IOException;
@@ -158,7 +159,10 @@ class NodeRulesAddressTableTest {
                 Set.of(),
                 Set.of()));
 
-    var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
+    var part =
+        new Table.Part<>(
+            new PlanVersion(1, 1),
+            new IncrementalAddressTable(PassCheck.never()).update(input(), Set.of()));
     var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
 
     assertThat(read).isEqualTo(part);
@@ -174,7 +178,10 @@ class NodeRulesAddressTableTest {
     probed = false;
     add(1, "false");
 
-    var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
+    var part =
+        new Table.Part<>(
+            new PlanVersion(1, 1),
+            new IncrementalAddressTable(PassCheck.never()).update(input(), Set.of()));
     var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
 
     assertThat(read.entries()).extracting(NodeRulesAddress::probed).containsExactly(true, false);
@@ -195,7 +202,10 @@ class NodeRulesAddressTableTest {
         add(1, "false"),
         new Endpoints(ready, new TreeSet<>(ready ? Set.of("a") : Set.<String>of())));
 
-    var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
+    var part =
+        new Table.Part<>(
+            new PlanVersion(1, 1),
+            new IncrementalAddressTable(PassCheck.never()).update(input(), Set.of()));
     var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
 
     assertThat(read.entries().get(0).sampledPorts()).isEqualTo(sampled ? List.of(80) : List.of());
@@ -204,7 +214,12 @@ class NodeRulesAddressTableTest {
   @Test
   void addressWithoutAReadyPod_answersNoPing() {
     add(1, "false");
-    assertThat(NodeRulesAddressTable.of(input(), Set.of()).get(0).pingSources()).isNotEmpty();
+    assertThat(
+            new IncrementalAddressTable(PassCheck.never())
+                .update(input(), Set.of())
+                .get(0)
+                .pingSources())
+        .isNotEmpty();
 
     planned.replaceAll(
         old ->
@@ -219,7 +234,12 @@ class NodeRulesAddressTableTest {
                 true,
                 Assignment.Connections.TCP));
 
-    assertThat(NodeRulesAddressTable.of(input(), Set.of()).get(0).pingSources()).isEmpty();
+    assertThat(
+            new IncrementalAddressTable(PassCheck.never())
+                .update(input(), Set.of())
+                .get(0)
+                .pingSources())
+        .isEmpty();
   }
 
   @Test
@@ -228,7 +248,8 @@ class NodeRulesAddressTableTest {
       add(999, "false");
     }
     add(3, "false");
-    List<NodeRulesAddress> table = NodeRulesAddressTable.of(input(), Set.of());
+    List<NodeRulesAddress> table =
+        new IncrementalAddressTable(PassCheck.never()).update(input(), Set.of());
 
     assertThat(table.get(150).ports().get(0).pods()).hasSize(3).allMatch(pod -> pod.port() == 8080);
     for (List<NodeRulesAddress> entries : new Table<>("", table).split()) {
@@ -258,7 +279,10 @@ class NodeRulesAddressTableTest {
             .exposure(new Exposure(plain.exposure().ports(), !ranges.isEmpty(), ranges));
     services.put(plain.key(), (affinity ? builder.clientAffinity() : builder).build());
 
-    var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
+    var part =
+        new Table.Part<>(
+            new PlanVersion(1, 1),
+            new IncrementalAddressTable(PassCheck.never()).update(input(), Set.of()));
 
     assertThat(part.entries().get(0).ports())
         .singleElement()
@@ -312,7 +336,7 @@ class NodeRulesAddressTableTest {
         new VirtualMacRequests(
             input(), new SpreadSettings(true, Set.of(), Set.of(pool), Duration.ofSeconds(5)));
 
-    assertThat(NodeRulesAddressTable.of(input(), requests.addresses()))
+    assertThat(new IncrementalAddressTable(PassCheck.never()).update(input(), requests.addresses()))
         .filteredOn(NodeRulesAddress::virtualMac)
         .hasSize(granted);
     assertThat(requests.conditions().get(key)).extracting("reason").isEqualTo(reason);

@@ -29,6 +29,7 @@ import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.ServiceBuilder;
 import io.herald.placement.history.Cordons;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.plan.Planner;
 import io.herald.placement.plan.PlannerInput;
 import io.herald.placement.plan.PlannerInput.SpeakerRoster;
@@ -69,6 +70,7 @@ final class Site {
   List<AddressPool> pools = List.of();
   List<L2Advertisement> advertisements = List.of(advertisement("all"));
   Plan plan = Plan.EMPTY;
+  PassCheck check = PassCheck.never();
   private final Cordons cordons = new Cordons();
   PlacementSettings settings =
       new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "n1");
@@ -301,7 +303,7 @@ final class Site {
 
   /** Returns a planner that continues from the last plan. */
   Planner planner(boolean coldStart) {
-    return new Planner(plan, coldStart, settings, new Random(1));
+    return new Planner(plan, coldStart, settings, new Random(1), check);
   }
 
   /** Has a planner make the next plan at the given time, and remembers it. */

@@ -5,6 +5,7 @@ import static io.herald.placement.routes.RoutedSite.Ad.ad;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.api.Event;
+import io.herald.placement.incremental.PassCheck;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class RouteEventsTest {
   private final List<Event> events = new ArrayList<>();
   private final RoutedSite site =
       RoutedSite.with("a", "b", "c", "d", "e", "f", "g").advertise(ad("x"));
-  private final Routes routes = new Routes(site.settings, events::add);
+  private final Routes routes = new Routes(site.settings, events::add, PassCheck.never());
 
   private List<String> pass() {
     events.clear();

@@ -70,6 +70,7 @@ public final class AllocatorMetrics {
     whileActive(Catalogue.API_REACHABLE, current -> flag(current.apiReachable()));
     whileActive(Catalogue.PROBLEMS, AllocatorMetrics::errors);
     whileActive(Catalogue.UNASSIGNED, current -> current.unassigned().size());
+    whileActive(Catalogue.PASS_DIFFERENCES, AllocatorStatus::passDifferences);
     whileActive(Catalogue.PLAN_MESSAGE, AllocatorStatus::planMessageShare);
     // Export a series for each reason even if its count is 0, so that an alert can detect an
     // increase.

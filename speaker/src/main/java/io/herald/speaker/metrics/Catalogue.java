@@ -197,6 +197,10 @@ public final class Catalogue {
           "mac");
   public static final Metric PROBLEMS =
       ALLOCATOR.gauge("herald_configuration_problems", "Errors in the latest configuration");
+  public static final Metric PASS_DIFFERENCES =
+      ALLOCATOR.counter(
+          "herald_allocator_pass_differences_total",
+          "Decisions that the periodic full pass had to correct; any is a bug");
   public static final Metric PLAN_MESSAGE =
       ALLOCATOR.gauge(
           "herald_plan_message_ratio",

@@ -113,6 +113,7 @@ class StateSectionsTest {
             Map.of(VIP, new Occupant(new MacAddress(9), Optional.empty())),
             Map.of(VIP, new Move("n1", "n2", Instant.EPOCH, "n2 stood by for n1")),
             0.1,
+            0,
             LastDecision.NONE));
 
     assertThat(section("allocator"))

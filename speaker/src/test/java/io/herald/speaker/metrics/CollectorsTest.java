@@ -152,6 +152,7 @@ class CollectorsTest {
         Map.of(ONE, new Occupant(OTHER_HOST, Optional.empty())),
         Map.of(),
         0.1,
+        0,
         LastDecision.NONE);
   }
 

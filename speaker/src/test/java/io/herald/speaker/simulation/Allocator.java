@@ -6,6 +6,7 @@ import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.PlacementSettings;
 import io.herald.placement.plan.Planner;
 import io.herald.placement.plan.PlannerInput;
@@ -94,7 +95,7 @@ final class Allocator {
   }
 
   private static Planner plannerAfter(Plan plan) {
-    return new Planner(plan, false, SETTINGS, new Random(0));
+    return new Planner(plan, false, SETTINGS, new Random(0), PassCheck.never());
   }
 
   private Plan place(Plan before) {

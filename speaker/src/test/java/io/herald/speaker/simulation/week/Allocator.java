@@ -21,6 +21,7 @@ import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.history.BriefSilences;
 import io.herald.placement.history.LocalTraffic;
 import io.herald.placement.history.ObservedNodes;
+import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.PlacementResult;
 import io.herald.placement.owners.PlacementSettings;
 import io.herald.placement.plan.PlacementStart;
@@ -38,6 +39,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Assertions;
 
 /**
  * One allocator, from its election until its speaker stops. It connects the real reader of
@@ -63,6 +65,8 @@ final class Allocator {
   private final Lag nodeWatch;
   private final Lag serviceWatch;
   private final Lag sliceWatch;
+  private final PassCheck check = new PassCheck(Assertions::fail);
+  private int passes;
   private ClusterSnapshot snapshot;
   private boolean storeChanged;
   private boolean passRequested;
@@ -74,7 +78,7 @@ final class Allocator {
     serviceWatch = new Lag(cluster, cluster.watchLag);
     sliceWatch = new Lag(cluster, cluster.watchLag);
     this.term = term;
-    planner = new Planner(inherited, founder, SETTINGS, new Random(term));
+    planner = new Planner(inherited, founder, SETTINGS, new Random(term), check);
   }
 
   /** Lists all objects, and starts the periodic passes. */
@@ -173,6 +177,8 @@ final class Allocator {
                 .filter(host -> host.silent)
                 .map(host -> host.name)
                 .collect(Collectors.toSet()));
+    // Every third pass is held against a full one. The others build on small passes.
+    check.setDue(++passes % 3 == 0);
     Plan before = planner.plan();
     Planner.Planned planned =
         planner.place(
