@@ -357,7 +357,8 @@ public final class HeraldClient implements AutoCloseable {
     }
     return asSpeakers(
         pods,
-        scatterGather.ask(pods, pod -> view(pod, onState), views -> expectsMore(pods, views)));
+        scatterGather.ask(
+            pods, pod -> view(pod, client::state, onState), views -> expectsMore(pods, views)));
   }
 
   /**
@@ -392,17 +393,21 @@ public final class HeraldClient implements AutoCloseable {
     }
   }
 
-  /** Requests one speaker's state. */
-  public SpeakerView view(SpeakerPod pod) {
-    return view(pod, (unused, state) -> {});
+  /**
+   * Requests only what one speaker announces, routes and spreads. This is for polling, because it
+   * spares the speaker the rendering of the whole plan.
+   */
+  public SpeakerView announcements(SpeakerPod pod) {
+    return view(pod, client::announcements, (unused, state) -> {});
   }
 
-  private SpeakerView view(SpeakerPod pod, BiConsumer<SpeakerPod, Tree> onState) {
+  private SpeakerView view(
+      SpeakerPod pod, Query<Tree> query, BiConsumer<SpeakerPod, Tree> onState) {
     if (!pod.notRunningReason().isEmpty()) {
       return SpeakerView.failed(pod, pod.notRunningReason());
     }
     try {
-      Tree state = client.state(pod);
+      Tree state = query.ask(pod);
       onState.accept(pod, state);
       return SpeakerView.answered(pod, StateDocument.read(state.fields()));
     } catch (AccessException e) {

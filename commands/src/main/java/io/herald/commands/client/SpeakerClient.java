@@ -68,6 +68,11 @@ final class SpeakerClient {
     return Tree.parse(get(pod, "/state"));
   }
 
+  /** Returns the sections of a speaker's state that say what it announces and spreads. */
+  Tree announcements(SpeakerPod pod) throws AccessException {
+    return Tree.parse(get(pod, "/state?section=announced&section=bgp&section=spread"));
+  }
+
   /**
    * Returns the number of connections through a speaker's node, not counting those to the {@code
    * ignored} addresses, or empty if the speaker cannot count them. A speaker before 0.5.0 reports

@@ -5,6 +5,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
@@ -52,6 +53,8 @@ public final class DoctorChecks {
   private final Speakers speakers;
   private final SpeakerStatuses statuses;
   private final SpeakerUpdate rollout;
+  private final Plan plan;
+  private final Map<String, Set<String>> announcers;
   private final List<Problem> findings = new ArrayList<>();
 
   /**
@@ -68,6 +71,8 @@ public final class DoctorChecks {
       List<Tree> workloads) {}
 
   private DoctorChecks(Input input) {
+    plan = input.speakers().plan();
+    announcers = input.speakers().announcers();
     this.input = input;
     speakers = input.speakers();
     statuses = speakers.statuses();
@@ -247,9 +252,9 @@ public final class DoctorChecks {
    * runs, two nodes answer for the address on purpose.
    */
   private boolean isCompetitor(String node, String address) {
-    return speakers.announcers().getOrDefault(address, Set.of()).contains(node)
+    return announcers.getOrDefault(address, Set.of()).contains(node)
         && IpAddress.tryParse(address)
-            .flatMap(speakers.plan()::assignment)
+            .flatMap(plan::assignment)
             .filter(Assignment::retiring)
             .isEmpty();
   }

@@ -7,6 +7,7 @@ import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.AllocatorSection;
 import io.herald.speaker.status.Speakers;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -41,7 +42,8 @@ public record AddressHistory(String since, String from, String reason) {
       ServiceKey service, ClusterAccess cluster, String namespace) throws AccessException {
     try {
       String path = "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/servicel2statuses";
-      return cluster.list(path).stream()
+      var selector = Map.of("labelSelector", "metallb.io/service-name=" + service.name());
+      return cluster.list(path, selector).stream()
           .filter(object -> object.at("status").text("serviceName").equals(service.name()))
           .filter(
               object -> object.at("status").text("serviceNamespace").equals(service.namespace()))

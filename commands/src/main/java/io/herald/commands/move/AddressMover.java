@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,9 +58,11 @@ record AddressMover(HeraldClient client, ProgressLine progress, int seconds) {
       List<String> wanted = Records.texts(addresses);
       moved =
           progress.await(
-              String.join(", ", wanted) + " to be announced by " + to.node(),
+              (wanted.size() > 2 ? wanted.size() + " addresses" : String.join(", ", wanted))
+                  + " to be announced by "
+                  + to.node(),
               seconds,
-              () -> client.view(to).announced().containsAll(wanted));
+              () -> Set.copyOf(client.announcements(to).announced()).containsAll(wanted));
     } finally {
       if (!moved || !keep) {
         removeAnnotation(services);

@@ -307,7 +307,7 @@ public final class DrainCommand extends ClusterSubcommand {
                           Duration.ofNanos(Math.max(0, end - System.nanoTime()))),
                       open.isPresent() ? ", connections: " + open.getAsLong() : ""));
           List<SpreadShares.Share> shares =
-              pod.map(client::view).stream()
+              pod.map(client::announcements).stream()
                   .flatMap(view -> SpreadShares.shares(view).stream())
                   .filter(share -> !unmovable.contains(share.address()))
                   .toList();
@@ -336,7 +336,7 @@ public final class DrainCommand extends ClusterSubcommand {
                   .map(assignment -> assignment.address().toString())
                   .toList());
     }
-    SpeakerView latest = client.view(found.get().pod());
+    SpeakerView latest = client.announcements(found.get().pod());
     return latest.answers()
         ? Optional.of(Stream.concat(latest.announced().stream(), latest.routes().stream()).toList())
         : Optional.empty();

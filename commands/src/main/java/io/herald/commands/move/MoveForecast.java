@@ -29,6 +29,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +44,7 @@ final class MoveForecast {
   private final ReportedChecks checks;
   private final Map<ServiceKey, Service> services;
   private final Map<ServiceKey, List<Tree>> slices;
+  private final Map<String, Set<String>> spreadByNode = new HashMap<>();
 
   private MoveForecast(
       Speakers speakers, Map<ServiceKey, Service> services, Map<ServiceKey, List<Tree>> slices) {
@@ -152,10 +155,17 @@ final class MoveForecast {
   }
 
   private boolean isSpread(Assignment planned, String node) {
+    return spreadByNode
+        .computeIfAbsent(node, this::spreadTo)
+        .contains(planned.address().toString());
+  }
+
+  private Set<String> spreadTo(String node) {
     return speakers.on(node).stream()
         .flatMap(view -> SpreadShares.shares(view).stream())
-        .anyMatch(
-            share -> share.percent() > 0 && share.address().equals(planned.address().toString()));
+        .filter(share -> share.percent() > 0)
+        .map(SpreadShares.Share::address)
+        .collect(Collectors.toSet());
   }
 
   private Optional<String> problem(String node) {

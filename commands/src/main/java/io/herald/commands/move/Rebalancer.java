@@ -6,19 +6,23 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Computes the moves that distribute addresses evenly over the nodes. It does no I/O. */
 public final class Rebalancer {
@@ -32,7 +36,14 @@ public final class Rebalancer {
   public record Move(List<IpAddress> addresses, Set<ServiceKey> services, String from, String to) {}
 
   private record Group(
-      Set<IpAddress> addresses, Set<ServiceKey> services, String owner, Set<String> nodes) {}
+      List<IpAddress> addresses, Set<ServiceKey> services, String owner, Set<String> nodes) {
+    Kind kind() {
+      return new Kind(addresses.size(), owner, nodes);
+    }
+  }
+
+  /** The groups of one kind are equally good to move. */
+  private record Kind(int size, String owner, Set<String> nodes) {}
 
   /**
    * Returns the moves that even out the number of addresses on each node.
@@ -41,15 +52,23 @@ public final class Rebalancer {
    *     it
    */
   public static List<Move> moves(Plan plan, SortedMap<IpAddress, Set<String>> bestRanked) {
-    List<Group> groups = new ArrayList<>(groups(plan.assignments().values(), bestRanked));
+    // Only the first group of each kind has to be rated. The key is its first address.
+    SortedMap<IpAddress, Deque<Group>> kinds = new TreeMap<>();
+    groups(plan.assignments().values(), bestRanked).stream()
+        .collect(Collectors.groupingBy(Group::kind, Collectors.toCollection(ArrayDeque::new)))
+        .forEach((kind, groups) -> kinds.put(groups.element().addresses().get(0), groups));
     Map<String, Integer> load = load(plan);
     List<Move> moves = new ArrayList<>();
-    for (Optional<Move> next = next(groups, load); next.isPresent(); next = next(groups, load)) {
+    for (Optional<Move> next = next(kinds, load); next.isPresent(); next = next(kinds, load)) {
       Move move = next.get();
       moves.add(move);
       load.merge(move.from(), -move.addresses().size(), Integer::sum);
       load.merge(move.to(), move.addresses().size(), Integer::sum);
-      groups.removeIf(group -> group.addresses().contains(move.addresses().get(0)));
+      Deque<Group> groups = Objects.requireNonNull(kinds.remove(move.addresses().get(0)));
+      groups.remove();
+      if (!groups.isEmpty()) {
+        kinds.put(groups.element().addresses().get(0), groups);
+      }
     }
     return moves;
   }
@@ -147,18 +166,18 @@ public final class Rebalancer {
    * possible move is rated by the owner's count, minus the target's count and the size of the
    * group. Returns empty if no rating is positive.
    */
-  private static Optional<Move> next(List<Group> groups, Map<String, Integer> load) {
+  private static Optional<Move> next(
+      SortedMap<IpAddress, Deque<Group>> kinds, Map<String, Integer> load) {
     Optional<Move> best = Optional.empty();
     int gained = 0;
-    for (Group group : groups) {
+    for (Deque<Group> groups : kinds.values()) {
+      Group group = groups.element();
       int size = group.addresses().size();
       for (String node : group.nodes()) {
         int gain = load.getOrDefault(group.owner(), 0) - load.getOrDefault(node, 0) - size;
         if (gain > gained) {
           gained = gain;
-          best =
-              Optional.of(
-                  new Move(List.copyOf(group.addresses()), group.services(), group.owner(), node));
+          best = Optional.of(new Move(group.addresses(), group.services(), group.owner(), node));
         }
       }
     }
@@ -172,17 +191,30 @@ public final class Rebalancer {
    */
   private static List<Group> groups(
       Collection<Assignment> assignments, Map<IpAddress, Set<String>> bestRanked) {
-    List<Assignment> left = new ArrayList<>(assignments);
-    left.sort(Comparator.comparing(Assignment::address));
+    List<Assignment> sorted =
+        assignments.stream().sorted(Comparator.comparing(Assignment::address)).toList();
+    Map<ServiceKey, List<Assignment>> byService = new HashMap<>();
+    for (Assignment assignment : sorted) {
+      for (ServiceKey service : assignment.services()) {
+        byService.computeIfAbsent(service, key -> new ArrayList<>()).add(assignment);
+      }
+    }
+    Set<IpAddress> seen = new HashSet<>();
     List<Group> groups = new ArrayList<>();
-    while (!left.isEmpty()) {
-      Set<ServiceKey> services = new TreeSet<>(left.get(0).services());
-      Set<Assignment> linked = new HashSet<>();
-      while (left.removeIf(
-          assignment ->
-              assignment.services().stream().anyMatch(services::contains)
-                  && linked.add(assignment))) {
-        linked.forEach(assignment -> services.addAll(assignment.services()));
+    for (Assignment first : sorted) {
+      if (!seen.add(first.address())) {
+        continue;
+      }
+      Set<ServiceKey> services = new TreeSet<>();
+      List<Assignment> linked = new ArrayList<>(List.of(first));
+      for (int i = 0; i < linked.size(); i++) {
+        for (ServiceKey service : linked.get(i).services()) {
+          if (services.add(service)) {
+            byService.getOrDefault(service, List.of()).stream()
+                .filter(assignment -> seen.add(assignment.address()))
+                .forEach(linked::add);
+          }
+        }
       }
       Set<IpAddress> addresses = new TreeSet<>();
       Set<String> owners = new TreeSet<>();
@@ -195,7 +227,7 @@ public final class Rebalancer {
         nodes.retainAll(bestRanked.getOrDefault(assignment.address(), Set.of()));
       }
       if (owners.size() == 1 && !owners.contains("")) {
-        groups.add(new Group(addresses, services, owners.iterator().next(), nodes));
+        groups.add(new Group(List.copyOf(addresses), services, owners.iterator().next(), nodes));
       }
     }
     return groups;

@@ -9,12 +9,14 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.testing.CpuLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +51,16 @@ class RebalancerTest {
       has("10.0.0." + i, i <= 4 ? "a" : "b", "s" + i, "a", "b", "c");
     }
     assertThat(moves()).containsExactly("[10.0.0.1] a c", "[10.0.0.2] a c");
+  }
+
+  @Test
+  @Tag("scale")
+  @CpuLimit(seconds = 20)
+  void sixtyThousandAddresses_takeLinearTime() {
+    for (int i = 0; i < 60_000; i++) {
+      has("10.0." + i / 256 + "." + i % 256, "a", "s" + i, "a", "b", "c");
+    }
+    assertThat(moves()).hasSize(40_000).startsWith("[10.0.0.0] a b", "[10.0.0.1] a c");
   }
 
   @Test
