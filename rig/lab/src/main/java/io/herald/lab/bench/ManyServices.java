@@ -6,6 +6,7 @@ import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Claim;
+import io.herald.lab.probe.Client;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -83,12 +84,18 @@ public final class ManyServices {
    * @return from {@code since} to the last address's first claim, in milliseconds
    */
   public double awaitClaims(Collection<String> addresses, long since, String notBy) {
+    return awaitClaims(lab.client(), addresses, since, notBy, waitTimeout);
+  }
+
+  /** Like {@link #awaitClaims(Collection, long, String)}, for the client of any cluster. */
+  public static double awaitClaims(
+      Client client, Collection<String> addresses, long since, String notBy, Duration waitTimeout) {
     var claims =
         Lab.poll(
             addresses.size() + " addresses on the wire",
             waitTimeout,
             () -> {
-              var seen = claims(addresses, since, notBy);
+              var seen = claims(client, addresses, since, notBy);
               if (seen.size() != addresses.size()) {
                 Sleep.during(BETWEEN_LOOKS);
               }
@@ -101,9 +108,10 @@ public final class ManyServices {
    * Returns the first claim of each address since a given time, ignoring claims from one MAC
    * address.
    */
-  private Map<String, Claim> claims(Collection<String> addresses, long since, String notBy) {
+  private static Map<String, Claim> claims(
+      Client client, Collection<String> addresses, long since, String notBy) {
     var wanted = Set.copyOf(addresses);
-    return lab.client().firstClaims(since).stream()
+    return client.firstClaims(since).stream()
         .filter(claim -> wanted.contains(claim.address()) && !claim.mac().equals(notBy))
         .collect(Collectors.toMap(Claim::address, c -> c, (a, b) -> a.at() <= b.at() ? a : b));
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.kubeproxy.Endpoint;
+import io.herald.lab.kubeproxy.KubeProxy;
 import io.herald.lab.kubeproxy.Protocol;
 import io.herald.lab.kubeproxy.ServicePort;
 import java.util.ArrayList;
@@ -27,6 +28,9 @@ final class ServicePorts {
     }
     var ports = new ArrayList<ServicePort>();
     for (var service : api.list("v1", "Service", "")) {
+      if (Json.at(service, "metadata", "labels").has(KubeProxy.OTHER_PROXY)) {
+        continue;
+      }
       for (var port : Json.at(service, "spec", "ports")) {
         var protocol = port.path("protocol").asText("TCP");
         if (protocol.equals("TCP") || protocol.equals("UDP")) {

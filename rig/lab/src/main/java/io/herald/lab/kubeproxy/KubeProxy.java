@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * with ten Services as with thousands. Thread-safe.
  */
 public final class KubeProxy implements AutoCloseable {
+  /** kube-proxy ignores the Services that have this label. */
+  public static final String OTHER_PROXY = "service.kubernetes.io/service-proxy-name";
+
   private static final Logger log = LoggerFactory.getLogger(KubeProxy.class);
 
   private final List<Node> nodes;

@@ -29,7 +29,7 @@ public final class Daemon {
 
   private final String name;
   private final Supplier<Namespace> where;
-  private final List<String> command;
+  private List<String> command;
   private final Map<String, String> environment;
   private final Path log;
   private @Nullable Process process;
@@ -63,6 +63,11 @@ public final class Daemon {
 
   public Path log() {
     return log;
+  }
+
+  /** Sets the program and its arguments for later starts. */
+  public synchronized void replaceCommand(List<String> next) {
+    command = List.copyOf(next);
   }
 
   /** Starts the daemon, unless it is already running. */

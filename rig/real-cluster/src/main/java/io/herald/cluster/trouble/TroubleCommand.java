@@ -1,5 +1,6 @@
 package io.herald.cluster.trouble;
 
+import io.herald.cluster.ImageArchive;
 import io.herald.cluster.Network;
 import io.herald.cluster.week.Change;
 import io.herald.lab.Checkout;
@@ -7,9 +8,7 @@ import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.Report;
 import io.herald.lab.cli.LabCommand;
 import io.herald.lab.network.LabException;
-import io.herald.lab.network.Patience;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -340,21 +339,9 @@ public final class TroubleCommand implements Callable<Integer> {
     var images = new ArrayList<Path>();
     images.add(image());
     if (possible().contains(Trouble.EARLIER)) {
-      images.add(earlierImage());
+      images.add(ImageArchive.ofCommit(RELEASE));
     }
     return RealTroubledCluster.start(nodes, clusterNetwork, images);
-  }
-
-  private static Path earlierImage() throws IOException, InterruptedException {
-    var build =
-        new ProcessBuilder(Checkout.file("rig/real-cluster/earlier-image").toString(), RELEASE)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    var file = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    if (Patience.waitFor(build, "earlier-image") != 0) {
-      throw new IOException("the image of " + RELEASE + " could not be made");
-    }
-    return Path.of(file);
   }
 
   /** Parses ranges such as "3,5-9". */

@@ -7,9 +7,9 @@ import io.herald.lab.bench.classes.ClassListCommand;
 import io.herald.lab.bench.cluster.ClusterBenchCommand;
 import io.herald.lab.bench.failover.FailoverCommand;
 import io.herald.lab.bench.fewspeakers.FewSpeakersCommand;
+import io.herald.lab.bench.heartbeats.HeartbeatsCommand;
 import io.herald.lab.bench.latency.LatencyCommand;
 import io.herald.lab.bench.peers.PeersCommand;
-import io.herald.lab.bench.scale.ScaleCommand;
 import io.herald.lab.bench.speakers.FootprintCommand;
 import io.herald.lab.bench.speakers.SpeakersCommand;
 import io.herald.lab.network.LabException;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
       FewSpeakersCommand.class,
       FootprintCommand.class,
       PeersCommand.class,
-      ScaleCommand.class,
+      HeartbeatsCommand.class,
       AllocatorCommand.class,
       ClusterBenchCommand.class,
       ClassListCommand.class
@@ -51,6 +51,7 @@ import picocli.CommandLine.Command;
       "  updates        what connections notice when speakers update, crash or hang",
       "  node-failures  what clients lose when a node fails halfway; false alarms",
       "  control-plane  what clients lose when a control plane node loses power",
+      "  scale          what a change costs among thousands of Services",
       "  spread         what herald.io/spread changes for clients",
       "  trouble        chance makes trouble for a night; users must still be served"
     })

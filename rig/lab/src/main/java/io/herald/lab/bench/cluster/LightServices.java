@@ -1,7 +1,9 @@
 package io.herald.lab.bench.cluster;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.kubeproxy.KubeProxy;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -62,18 +64,40 @@ public final class LightServices {
   }
 
   private void create(String name) {
-    api.create(
-        "/apis/discovery.k8s.io/v1/namespaces/" + namespace + "/endpointslices",
-        Endpoints.slice(name, List.of(endpoint)));
+    api.create(slices(namespace), slice(name, List.of(endpoint)));
+    api.create(services(namespace), service(name));
+  }
+
+  /** The API path of a namespace's Services. */
+  public static String services(String namespace) {
+    return "/api/v1/namespaces/" + namespace + "/services";
+  }
+
+  /** The API path of a namespace's EndpointSlices. */
+  public static String slices(String namespace) {
+    return "/apis/discovery.k8s.io/v1/namespaces/" + namespace + "/endpointslices";
+  }
+
+  /** Returns a Service of type LoadBalancer. */
+  public static ObjectNode service(String name) {
     var service =
         Json.read(
             """
             {"apiVersion": "v1", "kind": "Service",
-             "metadata": {"labels": {"service.kubernetes.io/service-proxy-name": "none"}},
              "spec": {"type": "LoadBalancer", "allocateLoadBalancerNodePorts": false,
                       "ports": [{"port": 80}]}}
             """);
     Json.child(service, "metadata").put("name", name);
-    api.create("/api/v1/namespaces/" + namespace + "/services", service);
+    return hidden(service);
+  }
+
+  /** Returns the slice of a Service, which has the same name. */
+  public static ObjectNode slice(String name, List<String> endpoints) {
+    return hidden(Endpoints.slice(name, endpoints));
+  }
+
+  private static ObjectNode hidden(ObjectNode object) {
+    Json.child(object, "metadata", "labels").put(KubeProxy.OTHER_PROXY, "none");
+    return object;
   }
 }

@@ -1,6 +1,6 @@
 package io.herald.lab.bench.cluster;
 
-import io.herald.lab.bench.cluster.Workbench.Grant;
+import io.herald.lab.bench.cluster.Grants.Grant;
 import io.herald.lab.network.LabException;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.lab.probe.RollCall;

@@ -2,18 +2,14 @@ package io.herald.lab.bench.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.kubernetes.client.Selection;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /**
  * A namespace with a web server on each node and Services in front of them. It is deleted on close.
@@ -164,48 +160,8 @@ final class Workbench implements AutoCloseable {
   }
 
   /** Records from now on when each Service gets its address. */
-  Given watch() {
-    return new Given();
-  }
-
-  /**
-   * An address that was assigned to a Service.
-   *
-   * @param at when the client observed it, as {@link System#nanoTime()}
-   */
-  record Grant(String address, long at) {}
-
-  /** The addresses that Services get while this is open. */
-  final class Given implements AutoCloseable {
-    private final Map<String, Grant> grants = new ConcurrentHashMap<>();
-    private final AutoCloseable watch =
-        api.watch(
-            SERVICES,
-            Selection.of("metadata name", "status loadBalancer ingress ip"),
-            (change, service) ->
-                address(service)
-                    .ifPresent(
-                        address ->
-                            grants.putIfAbsent(
-                                Json.text(service, "metadata", "name"),
-                                new Grant(address, System.nanoTime()))));
-
-    /** Waits until each of these Services has an address. */
-    Map<String, Grant> await(List<String> services, Duration limit) {
-      return Lab.poll(
-          "addresses for " + services.size() + " Services; has the load balancer as many to give?",
-          limit,
-          () ->
-              grants.keySet().containsAll(services)
-                  ? Optional.of(
-                      services.stream().collect(Collectors.toMap(name -> name, grants::get)))
-                  : Optional.empty());
-    }
-
-    @Override
-    public void close() throws Exception {
-      watch.close();
-    }
+  Grants watch() {
+    return new Grants(api, NAMESPACE);
   }
 
   private void remove() {

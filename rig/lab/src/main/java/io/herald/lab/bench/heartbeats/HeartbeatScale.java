@@ -1,4 +1,4 @@
-package io.herald.lab.bench.scale;
+package io.herald.lab.bench.heartbeats;
 
 import io.herald.health.heartbeat.HeartbeatService;
 import io.herald.health.heartbeat.HeartbeatSettings;

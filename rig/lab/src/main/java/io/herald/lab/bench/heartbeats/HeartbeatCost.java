@@ -1,4 +1,4 @@
-package io.herald.lab.bench.scale;
+package io.herald.lab.bench.heartbeats;
 
 /**
  * The cost of heartbeats for the node with the most links in a cluster.

@@ -1,0 +1,290 @@
+package io.herald.cluster.scale;
+
+import io.herald.lab.Checkout;
+import io.herald.lab.HostNames;
+import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.bench.Distribution;
+import io.herald.lab.bench.ManyServices;
+import io.herald.lab.bench.ProcessMemory;
+import io.herald.lab.bench.cluster.LightServices;
+import io.herald.lab.network.LabException;
+import io.herald.lab.network.Pages;
+import io.herald.lab.network.Sleep;
+import io.herald.lab.node.Node;
+import io.herald.lab.probe.Claim;
+import io.herald.lab.probe.ProbeSpec;
+import io.herald.lab.probe.RollCall;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Measures one version at one size, and leaves the Services as it found them. Each turn starts new
+ * speakers, so that their code is equally warm at every size. Not thread-safe.
+ */
+final class Turn {
+  private static final int BULK = 500;
+  private static final int NEW_SERVICES = 9;
+  private static final int SLICE_CHANGES = 30;
+  private static final int ROLLOUT = 300;
+  private static final int READS = 5;
+  private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
+  private static final Duration AFTER_SERVICE = Duration.ofMillis(1500);
+  private static final Duration AFTER_SLICE = Duration.ofMillis(400);
+
+  /** The parts of a turn, in their order. */
+  enum Part {
+    bulk,
+    changes,
+    commands,
+    takeover
+  }
+
+  private final Site site;
+  private final Speakers speakers;
+  private final Services services;
+  private final Map<Figure, Double> figures;
+
+  /** The speakers' share of a core between changes, which is subtracted from each change's cost. */
+  private double idle;
+
+  /**
+   * @param figures receives each figure when it is measured
+   */
+  Turn(Speakers speakers, Services services, Map<Figure, Double> figures) {
+    this.site = speakers.site();
+    this.speakers = speakers;
+    this.services = services;
+    this.figures = figures;
+  }
+
+  void measure(Version version, Set<Part> parts) throws IOException, InterruptedException {
+    restart(version);
+    var allocator = speakers.allocator();
+    int earlier = speakers.collections(allocator).size();
+    if (parts.contains(Part.bulk)) {
+      bulk();
+    }
+    idle();
+    if (parts.contains(Part.changes)) {
+      newServices();
+      changedSlices();
+    }
+    var collections = speakers.collections(allocator);
+    Speakers.longestPauseMillis(collections.stream().skip(earlier).toList())
+        .ifPresent(millis -> put(Figure.PAUSE, millis));
+    put(Figure.MEMORY, ProcessMemory.of(site.speakerPid(allocator)).privateMb());
+    var other = site.rig().nodes().stream().filter(n -> n != allocator).findFirst().orElseThrow();
+    if (parts.contains(Part.commands)) {
+      reads(allocator);
+      changedPool();
+      rollout();
+    }
+    if (parts.contains(Part.takeover)) {
+      takeover(other);
+    }
+    if (parts.contains(Part.commands)) {
+      drain(allocator);
+    }
+  }
+
+  private void restart(Version version) throws IOException, InterruptedException {
+    site.restart(version);
+    long begun = System.nanoTime();
+    speakers.awaitReady();
+    put(Figure.START, (System.nanoTime() - begun) / 1e9);
+    // The new allocator may first have to wait for the Lease of the old one.
+    var first = services.newNames(1);
+    first.forEach(services::create);
+    awaitAnswers(first);
+    services.delete(first);
+    speakers.awaitQuiet();
+  }
+
+  private void bulk() {
+    ScaleCommand.progress(BULK + " Services at once");
+    var names = services.newNames(BULK);
+    var meter = speakers.meter();
+    LightServices.forEach(names, services::create);
+    awaitAnswers(names);
+    put(Figure.BULK, meter.millis() / 1000);
+    put(Figure.BULK_CPU, meter.cpuMillisAbove(0) / 1000);
+    speakers.awaitQuiet();
+    put(Figure.BULK_TOTAL_CPU, meter.cpuMillisAbove(0) / 1000);
+    services.delete(names);
+    speakers.awaitQuiet();
+  }
+
+  private void awaitAnswers(List<String> names) {
+    var addresses = services.addresses(names);
+    var answers = site.client().hold(new RollCall(addresses, "", Speakers.TIMEOUT.toMillis()));
+    if (answers.size() < addresses.size()) {
+      throw new LabException(
+          "nobody answers for " + (addresses.size() - answers.size()) + " addresses");
+    }
+  }
+
+  /** Takes the median of three windows, because the work of the last change may reach into one. */
+  private void idle() {
+    ScaleCommand.progress("no changes");
+    var shares = new ArrayList<Double>();
+    for (int i = 0; i < 3; i++) {
+      var meter = speakers.meter();
+      Sleep.during(IDLE_WINDOW);
+      shares.add(meter.cpuMillisAbove(0) / meter.millis());
+    }
+    idle = Distribution.of(shares).median();
+    put(Figure.IDLE, 100 * idle);
+  }
+
+  private void newServices() {
+    ScaleCommand.progress("new Services");
+    var names = services.newNames(NEW_SERVICES);
+    var toAddress = new ArrayList<Double>();
+    var toAnswer = new ArrayList<Double>();
+    var meter = speakers.meter();
+    for (var name : names) {
+      long begun = services.create(name);
+      var grant = Objects.requireNonNull(services.await(List.of(name)).get(name));
+      toAddress.add((grant.at() - begun) / 1e6);
+      try (var probe = site.client().start(ProbeSpec.neighbor(grant.address()).every(10))) {
+        long answered =
+            probe
+                .awaitAnswer(begun, Speakers.TIMEOUT)
+                .orElseThrow(() -> new LabException("nobody answers for " + grant.address()));
+        toAnswer.add((answered - begun) / 1e6);
+      }
+      Sleep.during(AFTER_SERVICE);
+    }
+    put(Figure.SERVICE_CPU, meter.cpuMillisAbove(idle) / NEW_SERVICES);
+    put(Figure.ADDRESS, Distribution.of(toAddress).median());
+    put(Figure.ANSWER, Distribution.of(toAnswer).median());
+    services.delete(names);
+    speakers.awaitQuiet();
+  }
+
+  /** Adds a second pod to some Services, and removes it again. */
+  private void changedSlices() {
+    ScaleCommand.progress("changed slices");
+    var names = services.others().isEmpty() ? services.balancers() : services.others();
+    int changed = Math.min(names.size(), SLICE_CHANGES / 6);
+    var meter = speakers.meter();
+    int changes = 0;
+    while (changes < SLICE_CHANGES) {
+      for (var pods : List.of(new int[] {0, 1}, new int[] {0})) {
+        for (var name : names.subList(0, changed)) {
+          services.lead(name, pods);
+          changes++;
+          Sleep.during(AFTER_SLICE);
+        }
+      }
+    }
+    put(Figure.SLICE_CPU, meter.cpuMillisAbove(idle) / changes);
+  }
+
+  private void reads(Node allocator) {
+    ScaleCommand.progress("pages and commands");
+    put(Figure.METRICS, read(allocator, "/metrics"));
+    put(Figure.PAGE, read(allocator, "/herald/ui/cluster"));
+    // The first command after a build also writes the archive of its classes.
+    herald("status");
+    put(Figure.STATUS, herald("status"));
+    put(Figure.EXPLAIN, herald("explain", services.balancers().get(0)));
+    put(Figure.DOCTOR, herald("doctor"));
+  }
+
+  /** Returns the median milliseconds for a page, with pauses that outlast the speaker's caches. */
+  private static double read(Node node, String path) {
+    var millis = new ArrayList<Double>();
+    for (int i = 0; i < READS; i++) {
+      Sleep.during(AFTER_SERVICE);
+      long begun = System.nanoTime();
+      if (Pages.get(node.namespace(), "http://127.0.0.1:8558" + path, Speakers.TIMEOUT).isEmpty()) {
+        throw new LabException("the speaker on " + node + " does not serve " + path);
+      }
+      millis.add((System.nanoTime() - begun) / 1e6);
+    }
+    return Distribution.of(millis).median();
+  }
+
+  /** Returns the seconds that a command of the checkout takes. */
+  private double herald(String... arguments) {
+    var command = new ArrayList<>(List.of(Checkout.file("bin/herald").toString()));
+    command.addAll(List.of(arguments));
+    command.add("--kubeconfig=" + site.clientKubeconfig());
+    var client = site.rig().lan().host(HostNames.CLIENT).namespace();
+    long begun = System.nanoTime();
+    var result = client.runWithInput(Speakers.TIMEOUT, "", command.toArray(String[]::new));
+    // The exit status 1 reports findings, such as Services that kube-proxy does not serve.
+    if (result.exit() > 1) {
+      result.orThrow("herald " + arguments[0]);
+    }
+    return (System.nanoTime() - begun) / 1e9;
+  }
+
+  /** Adds a range to the pool, and removes it again. */
+  private void changedPool() {
+    ScaleCommand.progress("a changed pool");
+    var meter = speakers.meter();
+    for (var more : List.of(List.of("192.168.200.0/24"), List.<String>of())) {
+      var patch = Json.object();
+      var ranges = patch.putObject("spec").putArray("addresses");
+      Services.RANGES.forEach(ranges::add);
+      more.forEach(ranges::add);
+      speakers.api().patch(Services.POOL, patch);
+      speakers.awaitQuiet();
+    }
+    put(Figure.POOL_CPU, meter.cpuMillisAbove(idle) / 2);
+  }
+
+  /** Replaces the pod of many Services by one on another node, and then changes back. */
+  private void rollout() {
+    ScaleCommand.progress("a rolling update");
+    var names = services.balancers().stream().limit(ROLLOUT).toList();
+    var meter = speakers.meter();
+    for (var pods : List.of(new int[] {0, 1}, new int[] {1}, new int[] {0, 1}, new int[] {0})) {
+      LightServices.forEach(names, name -> services.lead(name, pods));
+      speakers.awaitQuiet();
+    }
+    put(Figure.ROLLOUT_CPU, meter.cpuMillisAbove(idle) / 2000);
+  }
+
+  private void drain(Node node) {
+    ScaleCommand.progress("a drain");
+    var meter = speakers.meter();
+    put(Figure.DRAIN, herald("drain", node.name()));
+    speakers.awaitQuiet();
+    put(Figure.DRAIN_CPU, meter.cpuMillisAbove(idle) / 1000);
+    herald("drain", "--undo", node.name());
+    speakers.awaitQuiet();
+  }
+
+  private void takeover(Node victim) {
+    ScaleCommand.progress("a takeover");
+    long asked = System.nanoTime();
+    awaitAnswers(services.balancers());
+    var mac = victim.host().addresses().mac();
+    var all = Set.copyOf(services.addresses(services.balancers()));
+    var lost =
+        site.client().firstClaims(asked).stream()
+            .filter(claim -> claim.mac().equals(mac) && all.contains(claim.address()))
+            .map(Claim::address)
+            .distinct()
+            .toList();
+    long off = site.rig().powerOff(victim);
+    put(Figure.TAKEOVER, ManyServices.awaitClaims(site.client(), lost, off, mac, Speakers.TIMEOUT));
+    put(Figure.TAKEN_OVER, lost.size());
+    site.rig().powerOn(victim);
+    speakers.awaitReady();
+    speakers.awaitQuiet();
+  }
+
+  private void put(Figure figure, double value) {
+    figures.put(figure, value);
+    ScaleCommand.progress("  " + figure.title() + ": " + figure.format(value));
+  }
+}
