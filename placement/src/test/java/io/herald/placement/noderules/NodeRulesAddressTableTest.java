@@ -388,4 +388,20 @@ class NodeRulesAddressTableTest {
         (unused, service) ->
             ServiceBuilder.from(service).conditions(Map.of(condition.type(), condition)).build());
   }
+
+  /** The addresses are adjacent, so they compete for the space of one part. */
+  @Test
+  void partFillsAndEmpties_smallPass_equalsTheFullPass() {
+    var table = new IncrementalAddressTable(PassCheck.never());
+    for (int step = 0; step < 16; step++) {
+      if (step < 8) {
+        add(900 - 100 * step, "false");
+      } else {
+        planned.remove(planned.size() / 2);
+      }
+
+      assertThat(table.update(input(), Set.of()))
+          .isEqualTo(new IncrementalAddressTable(PassCheck.never()).update(input(), Set.of()));
+    }
+  }
 }

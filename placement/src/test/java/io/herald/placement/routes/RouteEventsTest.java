@@ -8,6 +8,7 @@ import io.herald.model.api.Event;
 import io.herald.placement.incremental.PassCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RouteEventsTest {
@@ -43,5 +44,24 @@ class RouteEventsTest {
     pass();
     assertThat(events).extracting(Event::reason).containsExactly("conflictingAdvertisements");
     assertThat(pass()).isEmpty();
+  }
+
+  @Test
+  void changingServices_smallPass_equalsTheFullPass() {
+    Random random = new Random(1);
+    for (int step = 0; step < 300; step++) {
+      String name = "s" + random.nextInt(10);
+      switch (random.nextInt(5)) {
+        case 0 -> site.service(service(name), "192.168.1." + random.nextInt(8));
+        case 1 -> site.service(service(name).local(), "fd01::" + random.nextInt(8), "192.168.1.9");
+        case 2 -> site.held.remove(service(name).build().key());
+        case 3 -> site.servingOn(name);
+        default -> site.servingOn(name, random.nextBoolean() ? "a" : "b");
+      }
+
+      assertThat(routes.route(site.snapshot(), site.held, Routers.UNKNOWN))
+          .isEqualTo(
+              RoutingDecision.decide(site.snapshot(), site.held, Routers.UNKNOWN, site.settings));
+    }
   }
 }
