@@ -13,21 +13,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The real cluster. Each version runs from its image, with the manifests of the checkout. */
+/** The real cluster. Herald runs from its image, with the manifests of the checkout. */
 record ClusterSite(RealCluster cluster) implements Site {
   private static final String COLLECTOR_LOG = "/tmp/collector.log";
 
-  static ClusterSite start(List<Version> versions) {
-    var images = versions.stream().map(Version::image).toList();
-    return new ClusterSite(RealCluster.start(ClusterOptions.usual().withImages(images)));
+  static ClusterSite start(Version version) {
+    return new ClusterSite(
+        RealCluster.start(ClusterOptions.usual().withImages(List.of(version.image()))));
   }
 
   @Override
-  public void install() {
+  public void install(Version version) {
     cluster.installHerald("overlays/node-rules");
     kubectl("patch daemonset/speaker -p {\"spec\":{\"updateStrategy\":{\"type\":\"OnDelete\"}}}");
     kubectl("set env daemonset/speaker JAVA_TOOL_OPTIONS=-Xlog:gc:file=" + COLLECTOR_LOG);
     kubectl("wait --for=condition=Established crd --all");
+    kubectl("set image daemonset/speaker speaker=" + ImageArchive.name(cluster, version.image()));
+    restart();
   }
 
   @Override
@@ -56,9 +58,8 @@ record ClusterSite(RealCluster cluster) implements Site {
   }
 
   @Override
-  public void restart(Version version) {
+  public void restart() {
     var old = cluster.nodes().stream().flatMap(n -> cluster.speakerProcess(n).stream()).toList();
-    kubectl("set image daemonset/speaker speaker=" + ImageArchive.name(cluster, version.image()));
     kubectl("delete pods -l app.kubernetes.io/component=speaker --grace-period=1 --wait=false");
     Lab.poll(
         "the old speakers to end",

@@ -8,13 +8,13 @@ enum Figure {
   ADDRESS("It has its address after, ms"),
   SERVICE_CPU("Its CPU time, ms"),
   SLICE_CPU("CPU time for a changed EndpointSlice, ms"),
-  BULK("Many more Services at once all answer after, s"),
+  BULK("500 more Services at once all answer after, s"),
   BULK_CPU("Their CPU time until then, s"),
   BULK_TOTAL_CPU("Their CPU time until the writes end, s"),
   IDLE("Share of a core between changes, %"),
   PAUSE("The allocator's longest garbage collection, ms"),
   MEMORY("The allocator's private memory, MB"),
-  START("All speakers are ready after a restart, s"),
+  RESTART("All speakers restart, and announce everything after, s"),
   TAKEOVER("A dead node's addresses are all announced after, ms"),
   TAKEN_OVER("The number of those addresses"),
   METRICS("The allocator's /metrics, ms"),
@@ -25,7 +25,7 @@ enum Figure {
   POOL_CPU("CPU time for a changed pool, ms"),
   ROLLOUT_CPU("CPU time for a new pod behind up to 300 Services, s"),
   DRAIN("herald drain, s"),
-  DRAIN_CPU("Its CPU time, s");
+  DRAIN_CPU("Its CPU time until then, s");
 
   private final String title;
 

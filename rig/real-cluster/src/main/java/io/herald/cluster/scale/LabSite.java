@@ -44,13 +44,6 @@ record LabSite(Lab lab, boolean bgp) implements Site {
   }
 
   @Override
-  public void install() {
-    if (bgp) {
-      apply(BGP);
-    }
-  }
-
-  @Override
   public Rig rig() {
     return lab;
   }
@@ -76,15 +69,23 @@ record LabSite(Lab lab, boolean bgp) implements Site {
   }
 
   @Override
-  public void restart(Version version) throws IOException, InterruptedException {
+  public void install(Version version) throws IOException, InterruptedException {
     var program = program(version);
     for (var node : lab.nodes()) {
       var command = new ArrayList<>(List.of("env", "-C", program.get(0)));
       command.add("JAVA_TOOL_OPTIONS=-Xlog:gc:file=" + collectorLog(node));
       command.addAll(program.subList(1, program.size()));
       lab.speaker(node).replaceCommand(command);
-      lab.speaker(node).kill();
     }
+    restart();
+    if (bgp) {
+      apply(BGP);
+    }
+  }
+
+  @Override
+  public void restart() {
+    lab.nodes().forEach(node -> lab.speaker(node).kill());
     lab.nodes().forEach(node -> lab.speaker(node).start());
   }
 

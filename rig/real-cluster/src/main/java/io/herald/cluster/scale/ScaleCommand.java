@@ -9,7 +9,6 @@ import io.herald.lab.bench.Report;
 import io.herald.lab.bench.cluster.Grants;
 import io.herald.lab.cli.LabCommand;
 import io.herald.lab.network.LabException;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -73,19 +72,16 @@ public final class ScaleCommand implements Callable<Integer> {
       paramLabel = "COMMIT",
       split = ",",
       defaultValue = Version.CHECKOUT,
-      description =
-          "earlier commits, or ${DEFAULT-VALUE}; the last one fills the cluster (default:"
-              + " ${DEFAULT-VALUE})")
+      description = "earlier commits, or ${DEFAULT-VALUE} (default: ${DEFAULT-VALUE})")
   private List<String> versionNames = List.of();
 
   @Option(
       names = "--only",
       paramLabel = "PART",
       split = ",",
-      defaultValue = "bulk,changes",
+      defaultValue = "bulk,changes,takeover",
       description =
-          "some of ${COMPLETION-CANDIDATES}; bulk adds 500 Services at once (default:"
-              + " ${DEFAULT-VALUE})")
+          "some of ${COMPLETION-CANDIDATES}; bulk adds 500 Services at once, and takeover and restart happen only at the largest size (default: ${DEFAULT-VALUE})")
   private Set<Part> parts = EnumSet.noneOf(Part.class);
 
   @Option(names = "--dual-stack", description = "give each Service both IP families")
@@ -95,7 +91,6 @@ public final class ScaleCommand implements Callable<Integer> {
   private boolean bgp;
 
   private final Machine machine = Machine.now();
-  private final List<Version> versions = new ArrayList<>();
   private final Map<String, Map<Figure, Double>> columns = new LinkedHashMap<>();
 
   public static void main(String[] arguments) {
@@ -114,53 +109,55 @@ public final class ScaleCommand implements Callable<Integer> {
     if (bgp && place != Place.lab) {
       throw new LabException("--bgp: needs --on lab");
     }
+    var versions = new ArrayList<Version>();
     for (var name : versionNames) {
       versions.add(Version.of(name));
     }
-    progress("starting the " + place);
-    try (Site site = place == Place.lab ? LabSite.start(bgp) : ClusterSite.start(versions);
-        var api = ClusterApi.open(Optional.of(site.kubeconfig()));
-        var grants = new Grants(api, Services.NAMESPACE)) {
-      try {
-        site.install();
-        measure(new Speakers(site, api), new Services(site, api, grants, dualStack));
-      } finally {
-        System.out.println(System.lineSeparator() + write());
-        site.keepLogs(Files.createDirectories(Report.folder().resolve(NAME + "-logs")));
+    try {
+      for (var version : versions) {
+        measureOnNewSite(version);
       }
+    } finally {
+      System.out.println(System.lineSeparator() + write());
     }
     return 0;
   }
 
-  private void measure(Speakers speakers, Services services)
-      throws IOException, InterruptedException {
-    var rising = sizes.stream().sorted().distinct().toList();
-    for (int size : rising) {
-      progress("growing to " + size + " Services");
-      services.grow(size);
-      if (!columns.isEmpty()) {
-        services.await(services.balancers());
-        speakers.awaitQuiet();
-      }
-      takeTurns(speakers, services, Integer.toString(size), parts);
-      if (size == rising.get(0) && others > 0) {
-        progress("adding " + others + " Services of type ClusterIP");
-        services.addOthers(others);
-        takeTurns(speakers, services, size + " + " + others + " ClusterIP", Set.of(Part.changes));
+  private void measureOnNewSite(Version version) throws Exception {
+    progress("starting the " + place);
+    try (Site site = place == Place.lab ? LabSite.start(bgp) : ClusterSite.start(version);
+        var api = ClusterApi.open(Optional.of(site.kubeconfig()));
+        var grants = new Grants(api, Services.NAMESPACE)) {
+      try {
+        site.install(version);
+        var services = new Services(site, api, grants, dualStack);
+        var speakers = new Speakers(site, api);
+        speakers.awaitReady();
+        var rising = sizes.stream().sorted().distinct().toList();
+        for (int size : rising) {
+          var title = version.name() + ", " + size;
+          var chosen = EnumSet.copyOf(parts);
+          if (size < rising.get(rising.size() - 1)) {
+            // These cause so many events that the next size would have to wait for minutes.
+            chosen.removeAll(Set.of(Part.takeover, Part.restart));
+          }
+          new Turn(speakers, services, column(title)).measure(size, chosen);
+          if (size == rising.get(0) && others > 0) {
+            new Turn(speakers, services, column(title + " + " + others + " ClusterIP"))
+                .measureOthers(others);
+          }
+          write();
+        }
+      } finally {
+        var logs = Report.folder().resolve(NAME + "-logs").resolve(version.name());
+        site.keepLogs(Files.createDirectories(logs));
       }
     }
   }
 
-  private void takeTurns(Speakers speakers, Services services, String size, Set<Part> chosen)
-      throws IOException, InterruptedException {
-    for (var version : versions) {
-      var title = version.name() + ", " + size;
-      progress("starting " + title);
-      var figures = new EnumMap<Figure, Double>(Figure.class);
-      columns.put(title, figures);
-      new Turn(speakers, services, figures).measure(version, chosen);
-      write();
-    }
+  private Map<Figure, Double> column(String title) {
+    progress("starting " + title);
+    return columns.computeIfAbsent(title, unused -> new EnumMap<>(Figure.class));
   }
 
   private String write() {

@@ -55,7 +55,6 @@ final class Services {
   private final boolean dualStack;
   private final List<ObjectNode> pods = new ArrayList<>();
   private int balancers;
-  private int made;
   private int temporary;
 
   Services(Site site, ClusterApi api, Grants grants, boolean dualStack) {
@@ -81,11 +80,6 @@ final class Services {
     return LightServices.names(balancers);
   }
 
-  /** The names of the Services of type ClusterIP. */
-  List<String> others() {
-    return LightServices.names(made).subList(balancers, made);
-  }
-
   /** Returns names that no Service has had. */
   List<String> newNames(int number) {
     int first = temporary;
@@ -93,24 +87,17 @@ final class Services {
     return IntStream.range(first, temporary).mapToObj(i -> "new-" + i).toList();
   }
 
-  /** Adds load balancers until there are that many. It first converts the {@link #others}. */
-  void grow(int number) {
-    var names = LightServices.names(number);
-    int converted = Math.min(number, made);
-    var spec = Json.read("spec: {type: LoadBalancer, allocateLoadBalancerNodePorts: false}");
-    LightServices.forEach(
-        names.subList(balancers, converted), name -> api.patch(SERVICES + "/" + name, spec));
-    LightServices.forEach(names.subList(converted, number), this::create);
+  /** Adds lasting load balancers until there are that many, and returns the new ones. */
+  List<String> grow(int number) {
+    var added = LightServices.names(number).subList(balancers, number);
+    LightServices.forEach(added, this::create);
     balancers = number;
-    made = Math.max(made, number);
+    return added;
   }
 
-  /** Adds Services of type ClusterIP. */
-  void addOthers(int number) {
-    LightServices.forEach(
-        LightServices.names(made + number).subList(made, made + number),
-        name -> create(name, "ClusterIP"));
-    made += number;
+  /** Creates a Service of type ClusterIP. */
+  void createOther(String name) {
+    create(name, "ClusterIP");
   }
 
   /**

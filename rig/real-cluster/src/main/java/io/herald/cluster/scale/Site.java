@@ -21,14 +21,14 @@ interface Site extends AutoCloseable {
   /** Returns a kubeconfig for the client's host. */
   Path clientKubeconfig();
 
-  /** Installs Herald. Its speakers may wait for the first {@link #restart}. */
-  void install();
+  /** Installs a version of Herald. It does not wait for the speakers. */
+  void install(Version version) throws IOException, InterruptedException;
 
   /** Applies a manifest. */
   void apply(String yaml);
 
-  /** Ends all speakers, and starts those of a version. It does not wait for their start. */
-  void restart(Version version) throws IOException, InterruptedException;
+  /** Kills all speakers, and lets new ones start. It does not wait for those. */
+  void restart();
 
   /** Returns the log of the garbage collector of a node's speaker. A native one writes none. */
   Path collectorLog(Node node);

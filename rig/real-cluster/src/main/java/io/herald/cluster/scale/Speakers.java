@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /** Observes the speakers of a site from outside. */
 record Speakers(Site site, ClusterApi api) {
-  static final Duration TIMEOUT = Duration.ofMinutes(5);
+  static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private static final String LEASE =
       "/apis/coordination.k8s.io/v1/namespaces/herald-system/leases/herald-allocator";

@@ -21,11 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 
-/**
- * Measures one version at one size, and leaves the Services as it found them. Each turn starts new
- * speakers, so that their code is equally warm at every size. Not thread-safe.
- */
+/** Grows a site to one size, and measures it there. Not thread-safe. */
 final class Turn {
   private static final int BULK = 500;
   private static final int NEW_SERVICES = 9;
@@ -40,8 +38,9 @@ final class Turn {
   enum Part {
     bulk,
     changes,
+    takeover,
     commands,
-    takeover
+    restart
   }
 
   private final Site site;
@@ -62,61 +61,76 @@ final class Turn {
     this.figures = figures;
   }
 
-  void measure(Version version, Set<Part> parts) throws IOException, InterruptedException {
-    restart(version);
+  void measure(int size, Set<Part> parts) throws IOException {
+    boolean bulk = parts.contains(Part.bulk);
+    boolean growsByBulk = bulk && size - services.balancers().size() > BULK;
+    awaitAnswers(services.grow(growsByBulk ? size - BULK : size));
+    speakers.awaitQuiet();
     var allocator = speakers.allocator();
     int earlier = speakers.collections(allocator).size();
-    if (parts.contains(Part.bulk)) {
-      bulk();
+    if (growsByBulk) {
+      bulk(() -> services.grow(size));
+    } else if (bulk) {
+      var names = services.newNames(BULK);
+      bulk(
+          () -> {
+            LightServices.forEach(names, services::create);
+            return names;
+          });
+      services.delete(names);
+      speakers.awaitQuiet();
     }
     idle();
     if (parts.contains(Part.changes)) {
       newServices();
-      changedSlices();
+      changedSlices(services.balancers());
     }
     var collections = speakers.collections(allocator);
     Speakers.longestPauseMillis(collections.stream().skip(earlier).toList())
         .ifPresent(millis -> put(Figure.PAUSE, millis));
     put(Figure.MEMORY, ProcessMemory.of(site.speakerPid(allocator)).privateMb());
-    var other = site.rig().nodes().stream().filter(n -> n != allocator).findFirst().orElseThrow();
+    if (parts.contains(Part.takeover)) {
+      takeover(site.rig().nodes().stream().filter(n -> n != allocator).findFirst().orElseThrow());
+    }
     if (parts.contains(Part.commands)) {
       reads(allocator);
       changedPool();
       rollout();
-    }
-    if (parts.contains(Part.takeover)) {
-      takeover(other);
-    }
-    if (parts.contains(Part.commands)) {
       drain(allocator);
     }
+    if (parts.contains(Part.restart)) {
+      restart();
+    }
   }
 
-  private void restart(Version version) throws IOException, InterruptedException {
-    site.restart(version);
-    long begun = System.nanoTime();
-    speakers.awaitReady();
-    put(Figure.START, (System.nanoTime() - begun) / 1e9);
-    // The new allocator may first have to wait for the Lease of the old one.
-    var first = services.newNames(1);
-    first.forEach(services::create);
-    awaitAnswers(first);
-    services.delete(first);
+  /** Measures the changes of pods behind Services of type ClusterIP, which it removes again. */
+  void measureOthers(int number) {
+    var names = services.newNames(number);
+    LightServices.forEach(names, services::createOther);
     speakers.awaitQuiet();
+    idle();
+    changedSlices(names);
+    services.delete(names);
   }
 
-  private void bulk() {
+  private void restart() {
+    ScaleCommand.progress("a restart");
+    var addresses = services.addresses(services.balancers());
+    site.restart();
+    double millis =
+        ManyServices.awaitClaims(site.client(), addresses, System.nanoTime(), "", Speakers.TIMEOUT);
+    put(Figure.RESTART, millis / 1000);
+    speakers.awaitReady();
+  }
+
+  private void bulk(Supplier<List<String>> create) {
     ScaleCommand.progress(BULK + " Services at once");
-    var names = services.newNames(BULK);
     var meter = speakers.meter();
-    LightServices.forEach(names, services::create);
-    awaitAnswers(names);
+    awaitAnswers(create.get());
     put(Figure.BULK, meter.millis() / 1000);
     put(Figure.BULK_CPU, meter.cpuMillisAbove(0) / 1000);
     speakers.awaitQuiet();
     put(Figure.BULK_TOTAL_CPU, meter.cpuMillisAbove(0) / 1000);
-    services.delete(names);
-    speakers.awaitQuiet();
   }
 
   private void awaitAnswers(List<String> names) {
@@ -168,9 +182,8 @@ final class Turn {
   }
 
   /** Adds a second pod to some Services, and removes it again. */
-  private void changedSlices() {
+  private void changedSlices(List<String> names) {
     ScaleCommand.progress("changed slices");
-    var names = services.others().isEmpty() ? services.balancers() : services.others();
     int changed = Math.min(names.size(), SLICE_CHANGES / 6);
     var meter = speakers.meter();
     int changes = 0;
@@ -187,6 +200,7 @@ final class Turn {
   }
 
   private void reads(Node allocator) {
+    speakers.awaitQuiet();
     ScaleCommand.progress("pages and commands");
     put(Figure.METRICS, read(allocator, "/metrics"));
     put(Figure.PAGE, read(allocator, "/herald/ui/cluster"));
@@ -257,10 +271,8 @@ final class Turn {
     ScaleCommand.progress("a drain");
     var meter = speakers.meter();
     put(Figure.DRAIN, herald("drain", node.name()));
-    speakers.awaitQuiet();
     put(Figure.DRAIN_CPU, meter.cpuMillisAbove(idle) / 1000);
     herald("drain", "--undo", node.name());
-    speakers.awaitQuiet();
   }
 
   private void takeover(Node victim) {
@@ -280,7 +292,6 @@ final class Turn {
     put(Figure.TAKEN_OVER, lost.size());
     site.rig().powerOn(victim);
     speakers.awaitReady();
-    speakers.awaitQuiet();
   }
 
   private void put(Figure figure, double value) {

@@ -1,7 +1,6 @@
 /**
- * {@code bin/bench scale}: measures what a change costs among thousands of Services. One {@link
- * io.herald.cluster.scale.Site} grows from size to size, and each version of Herald takes its turn
- * at each size.
+ * {@code bin/bench scale}: measures what a change costs among thousands of Services. Each version
+ * of Herald gets a {@link io.herald.cluster.scale.Site}, which grows from size to size.
  */
 @NullMarked
 package io.herald.cluster.scale;
