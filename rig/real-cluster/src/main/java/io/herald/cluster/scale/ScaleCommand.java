@@ -138,7 +138,7 @@ public final class ScaleCommand implements Callable<Integer> {
           var title = version.name() + ", " + size;
           var chosen = EnumSet.copyOf(parts);
           if (size < rising.get(rising.size() - 1)) {
-            // These cause so many events that the next size would have to wait for minutes.
+            // A restart causes events for minutes, and a takeover leaves a node off.
             chosen.removeAll(Set.of(Part.takeover, Part.restart));
           }
           new Turn(speakers, services, column(title)).measure(size, chosen);

@@ -38,9 +38,9 @@ final class Turn {
   enum Part {
     bulk,
     changes,
-    takeover,
     commands,
-    restart
+    restart,
+    takeover
   }
 
   private final Site site;
@@ -89,9 +89,6 @@ final class Turn {
     Speakers.longestPauseMillis(collections.stream().skip(earlier).toList())
         .ifPresent(millis -> put(Figure.PAUSE, millis));
     put(Figure.MEMORY, ProcessMemory.of(site.speakerPid(allocator)).privateMb());
-    if (parts.contains(Part.takeover)) {
-      takeover(site.rig().nodes().stream().filter(n -> n != allocator).findFirst().orElseThrow());
-    }
     if (parts.contains(Part.commands)) {
       reads(allocator);
       changedPool();
@@ -100,6 +97,10 @@ final class Turn {
     }
     if (parts.contains(Part.restart)) {
       restart();
+    }
+    if (parts.contains(Part.takeover)) {
+      var current = speakers.allocator();
+      takeover(site.rig().nodes().stream().filter(n -> n != current).findFirst().orElseThrow());
     }
   }
 
@@ -200,7 +201,6 @@ final class Turn {
   }
 
   private void reads(Node allocator) {
-    speakers.awaitQuiet();
     ScaleCommand.progress("pages and commands");
     put(Figure.METRICS, read(allocator, "/metrics"));
     put(Figure.PAGE, read(allocator, "/herald/ui/cluster"));
@@ -273,8 +273,10 @@ final class Turn {
     put(Figure.DRAIN, herald("drain", node.name()));
     put(Figure.DRAIN_CPU, meter.cpuMillisAbove(idle) / 1000);
     herald("drain", "--undo", node.name());
+    speakers.awaitQuiet();
   }
 
+  /** Leaves the node off, so this must be the last part. */
   private void takeover(Node victim) {
     ScaleCommand.progress("a takeover");
     long asked = System.nanoTime();
@@ -290,8 +292,6 @@ final class Turn {
     long off = site.rig().powerOff(victim);
     put(Figure.TAKEOVER, ManyServices.awaitClaims(site.client(), lost, off, mac, Speakers.TIMEOUT));
     put(Figure.TAKEN_OVER, lost.size());
-    site.rig().powerOn(victim);
-    speakers.awaitReady();
   }
 
   private void put(Figure figure, double value) {
