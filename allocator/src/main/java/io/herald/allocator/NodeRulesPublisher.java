@@ -11,10 +11,12 @@ import io.herald.actors.replication.ValuePublisher;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.table.Table;
+import io.herald.placement.incremental.MatchingServices;
 import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.noderules.IncrementalAddressTable;
 import io.herald.placement.noderules.NodeRulesAddressTable;
@@ -115,6 +117,17 @@ final class NodeRulesPublisher {
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
   private final PassCheck check = PassSchedule.loggingCheck();
   private final IncrementalAddressTable addresses = new IncrementalAddressTable(check);
+
+  /**
+   * The Services that ask for spreading or a virtual MAC address. Without any, no Service needs a
+   * look.
+   */
+  private final MatchingServices asking =
+      new MatchingServices(
+          service ->
+              Stream.of(ServiceAnnotation.SPREAD, ServiceAnnotation.VIRTUAL_MAC)
+                  .anyMatch(annotation -> annotation.of(service).isPresent()));
+
   private List<SpreadAddress> spreadTable = List.of();
   private boolean hasPublishedSpreadTable;
   private Optional<List<NodeRulesAddress>> addressTable = Optional.empty();
@@ -196,9 +209,10 @@ final class NodeRulesPublisher {
     long begun = System.nanoTime();
     long cpu = CpuThrottle.cpuTime();
 
-    SpreadPlanner.Result spreading = planner.plan(input, begun);
+    SpreadInput requests = asking.in(input.snapshot()).isEmpty() ? input.withoutServices() : input;
+    SpreadPlanner.Result spreading = planner.plan(requests, begun);
     publishSpreadTable(spreading.table());
-    var virtualMacs = new VirtualMacRequests(input, settings.spread());
+    var virtualMacs = new VirtualMacRequests(requests, settings.spread());
     publishAddressTable(input, virtualMacs.addresses());
     check.setDue(false);
     listener.accept(

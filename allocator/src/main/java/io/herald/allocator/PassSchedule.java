@@ -34,7 +34,7 @@ final class PassSchedule {
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(5);
 
   /** How often the small passes are held against a full pass, which also corrects them. */
-  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
 
   private static final Logger log = LoggerFactory.getLogger(PassSchedule.class);
 

@@ -5,8 +5,10 @@ import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.PersistentMap;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.incremental.Differences;
 import io.herald.placement.owners.PlacementInput;
 import io.herald.placement.owners.PlacementResult;
 import io.herald.placement.owners.PlacementSettings;
@@ -15,6 +17,7 @@ import io.herald.placement.routes.RoutingResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The inputs and results of one run of allocation, placement and BGP routing, from which the
@@ -39,6 +42,26 @@ public record DecisionPass(
 
   ClusterSnapshot snapshot() {
     return input.snapshot();
+  }
+
+  /** Returns the Services whose problems may differ from those in an earlier decision. */
+  Set<ServiceKey> changedServices(DecisionPass earlier) {
+    Set<ServiceKey> changed = snapshot().changedServices(earlier.snapshot());
+    if (!snapshot().differsOnlyInServices(earlier.snapshot())
+        || !input.speakers().equals(earlier.input.speakers())
+        || !deadNodes.equals(earlier.deadNodes)) {
+      changed.addAll(snapshot().services().keySet());
+    }
+    changed.addAll(
+        PersistentMap.changedKeys(earlier.allocation.unassigned(), allocation.unassigned()));
+    changed.addAll(PersistentMap.changedKeys(earlier.unannounced, unannounced));
+    changed.addAll(PersistentMap.changedKeys(earlier.leftOut, leftOut));
+    for (IpAddress address : Differences.between(earlier.input.previous(), input.previous())) {
+      Stream.of(earlier, this)
+          .flatMap(pass -> pass.input.previous().assignment(address).stream())
+          .forEach(planned -> changed.addAll(planned.services()));
+    }
+    return changed;
   }
 
   boolean isOurs(Service service) {

@@ -6,13 +6,13 @@ import io.herald.model.meta.ObjectRef;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.Service;
-import io.herald.placement.incremental.LastResult;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -42,8 +42,9 @@ public final class ProblemEvents {
 
   private final Consumer<Event> publish;
   private final Map<Key, Long> firstSeen = new HashMap<>();
-  private final LastResult<Map<Key, Problem>> lastProblems = new LastResult<>();
+  private final Map<ServiceKey, Map<Key, Problem>> ofServices = new HashMap<>();
   private final Set<Key> published = new HashSet<>();
+  private Optional<DecisionPass> last = Optional.empty();
 
   public ProblemEvents(Consumer<Event> publish) {
     this.publish = publish;
@@ -54,11 +55,22 @@ public final class ProblemEvents {
    * Call it every few seconds, with the current {@link System#nanoTime}.
    */
   public void update(DecisionPass pass, long nanos) {
-    publishLasting(lastProblems.get(List.of(pass), () -> problems(pass)), pass, nanos);
-  }
-
-  private static Map<Key, Problem> problems(DecisionPass pass) {
     AllocatorProblems problems = new AllocatorProblems(pass);
+    for (ServiceKey key :
+        last.map(pass::changedServices).orElseGet(pass.snapshot().services()::keySet)) {
+      Map<Key, Problem> found = new LinkedHashMap<>();
+      Service service = pass.snapshot().services().get(key);
+      if (service != null) {
+        problems.ofService(service).stream()
+            .filter(problem -> !hasOwnEvent(problem))
+            .forEach(
+                problem ->
+                    found.putIfAbsent(
+                        new Key(service.ref(), problem.code(), problem.message()), problem));
+      }
+      ofServices.compute(key, (same, old) -> found.isEmpty() ? null : Map.copyOf(found));
+    }
+    last = Optional.of(pass);
     Map<Key, Problem> current = new LinkedHashMap<>();
     // The event of a Namespace is stored in that namespace, where its tenant can read it.
     problems
@@ -71,17 +83,7 @@ public final class ProblemEvents {
                         EventReason.NAMESPACE_OVER_BUDGET.label(),
                         problem.message()),
                     problem));
-    for (Service service : pass.snapshot().services().values()) {
-      for (Problem problem : problems.ofService(service)) {
-        if (!hasOwnEvent(problem)) {
-          current.putIfAbsent(new Key(service.ref(), problem.code(), problem.message()), problem);
-        }
-      }
-    }
-    return current;
-  }
-
-  private void publishLasting(Map<Key, Problem> current, DecisionPass pass, long nanos) {
+    ofServices.values().forEach(current::putAll);
     int budget = MAX_PER_UPDATE;
     for (Map.Entry<Key, Problem> entry : current.entrySet()) {
       Key key = entry.getKey();

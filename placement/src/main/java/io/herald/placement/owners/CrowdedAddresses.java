@@ -7,16 +7,12 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.Annotations;
-import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
-import io.herald.model.snapshot.ServiceKey;
+import io.herald.placement.incremental.MatchingServices;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -26,33 +22,22 @@ import java.util.TreeMap;
  * address later only to separate them.
  */
 public final class CrowdedAddresses {
-  /** The Services that ask for several addresses. */
-  private final Set<ServiceKey> asking = new HashSet<>();
-
-  private ClusterSnapshot last = ClusterSnapshot.EMPTY;
+  private final MatchingServices asking =
+      new MatchingServices(service -> Annotations.addresses(service).isPresent());
 
   /**
    * Returns a warning event for each Service, IP family and node where the node owns more than one
    * of the Service's addresses. {@code source} is the node that the events name as their source.
    */
   public List<Event> warnings(PlacementInput input, Plan plan, String source) {
-    Map<ServiceKey, Service> services = input.snapshot().services();
-    for (ServiceKey key : input.snapshot().changedServices(last)) {
-      if (Optional.ofNullable(services.get(key)).flatMap(Annotations::addresses).isPresent()) {
-        asking.add(key);
-      } else {
-        asking.remove(key);
-      }
-    }
-    last = input.snapshot();
     List<Event> warnings = new ArrayList<>();
-    for (ServiceKey key : asking) {
+    for (Service service : asking.in(input.snapshot())) {
       for (IpFamily family : IpFamily.values()) {
-        byOwner(input.addressesByService().getOrDefault(key, List.of()), family, plan)
+        byOwner(input.addressesByService().getOrDefault(service.key(), List.of()), family, plan)
             .forEach(
                 (node, owned) -> {
                   if (owned.size() > 1) {
-                    warnings.add(warning(services.get(key), node, owned, source));
+                    warnings.add(warning(service, node, owned, source));
                   }
                 });
       }

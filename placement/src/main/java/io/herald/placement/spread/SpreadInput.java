@@ -23,4 +23,9 @@ public record SpreadInput(
     Map<String, SpeakerReport> speakers,
     Set<String> down,
     Plan plan,
-    List<RoutedAddress> routed) {}
+    List<RoutedAddress> routed) {
+
+  public SpreadInput withoutServices() {
+    return new SpreadInput(snapshot.withServices(Map.of()), speakers, down, plan, routed);
+  }
+}
