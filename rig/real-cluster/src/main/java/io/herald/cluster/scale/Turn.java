@@ -30,7 +30,7 @@ final class Turn {
   private static final int SLICE_CHANGES = 30;
   private static final int ROLLOUT = 300;
   private static final int READS = 5;
-  private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
+  private static final Duration IDLE_WINDOW = Duration.ofSeconds(20);
   private static final Duration AFTER_SERVICE = Duration.ofMillis(1500);
   private static final Duration AFTER_SLICE = Duration.ofMillis(400);
 
@@ -143,16 +143,11 @@ final class Turn {
     }
   }
 
-  /** Takes the median of three windows, because the work of the last change may reach into one. */
   private void idle() {
     ScaleCommand.progress("no changes");
-    var shares = new ArrayList<Double>();
-    for (int i = 0; i < 3; i++) {
-      var meter = speakers.meter();
-      Sleep.during(IDLE_WINDOW);
-      shares.add(meter.cpuMillisAbove(0) / meter.millis());
-    }
-    idle = Distribution.of(shares).median();
+    var meter = speakers.meter();
+    Sleep.during(IDLE_WINDOW);
+    idle = meter.cpuMillisAbove(0) / meter.millis();
     put(Figure.IDLE, 100 * idle);
   }
 
