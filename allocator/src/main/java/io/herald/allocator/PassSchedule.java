@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>A pass normally follows a change at once. When changes keep coming, passes pause so that they
  * use at most a fifth of a CPU core ({@link CpuThrottle}), and for up to a second while many
  * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs once per {@link
- * #RESYNC_INTERVAL}. One of them in each {@link #CHECK_INTERVAL} is held against a full pass.
+ * #RESYNC_INTERVAL}. Some of them are held against a full pass.
  */
 final class PassSchedule {
 
@@ -33,8 +33,13 @@ final class PassSchedule {
   /** The interval of periodic allocation passes, which end quarantines and retry failed writes. */
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(5);
 
-  /** How often the small passes are held against a full pass, which also corrects them. */
-  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
+  /**
+   * The pause after a check against a full pass is this many times its CPU time, so that checks use
+   * a thousandth of a core in a cluster of any size.
+   */
+  private static final int CHECK_PAUSE_RATIO = 1000;
+
+  private static final Duration FIRST_CHECK = Duration.ofSeconds(20);
 
   private static final Logger log = LoggerFactory.getLogger(PassSchedule.class);
 
@@ -71,7 +76,7 @@ final class PassSchedule {
   private final WriteBacklog backlog;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
   private final PassCheck check;
-  private long checkedAt = System.nanoTime();
+  private long nextCheck = System.nanoTime() + FIRST_CHECK.toNanos();
   private State state = State.IDLE;
 
   PassSchedule(
@@ -118,12 +123,13 @@ final class PassSchedule {
 
   /** Runs a periodic allocation pass, with a check if one is due. */
   void runPeriodic(Runnable pass) {
-    if (System.nanoTime() - checkedAt >= CHECK_INTERVAL.toNanos()) {
-      checkedAt = System.nanoTime();
-      check.setDue(true);
-    }
+    check.setDue(System.nanoTime() - nextCheck >= 0);
+    long cpu = CpuThrottle.cpuTime();
     pass.run();
-    check.setDue(false);
+    if (check.isDue()) {
+      nextCheck = System.nanoTime() + (CpuThrottle.cpuTime() - cpu) * CHECK_PAUSE_RATIO;
+      check.setDue(false);
+    }
   }
 
   /** Returns a check that logs an example of each difference. */

@@ -235,4 +235,17 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
     return new TreeSet<>(
         Json.at(service, "status", "loadBalancer", "ingress").findValuesAsText("ip"));
   }
+
+  /** Returns a violation for each allocator whose small passes have differed from a full one. */
+  List<String> passDifferences() {
+    return cluster.nodes().stream()
+        .filter(
+            node ->
+                SpeakerExpectations.ask(node, "/metrics")
+                    .lines()
+                    .anyMatch(
+                        line -> line.matches("herald_allocator_pass_differences_total [1-9].*")))
+        .map(node -> "a small pass has differed from the full pass on " + node)
+        .toList();
+  }
 }

@@ -127,6 +127,7 @@ final class Trial implements AutoCloseable {
       var wrongs = look.wrongs();
       var broken = new ArrayList<>(ledger.takeBroken());
       broken.addAll(look.lostNodeAddresses());
+      broken.addAll(look.passDifferences());
       boolean late = passed.compareTo(waitTimeout) > 0;
       if (late) {
         broken.addAll(wrongs);
