@@ -2,6 +2,7 @@ package io.herald.model.json;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -9,7 +10,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +23,26 @@ import org.jspecify.annotations.Nullable;
 public final class Records {
 
   private static final Gson GSON = RestrictedGson.builder().create();
+
+  /** The components of a record, and the constructor that takes them. */
+  private record Shape(List<RecordComponent> parts, Constructor<?> constructor) {}
+
+  /** The shapes are cached, because looking one up costs more than reading the record. */
+  private static final ClassValue<Shape> SHAPES =
+      new ClassValue<>() {
+        @Override
+        protected Shape computeValue(Class<?> type) {
+          List<RecordComponent> parts = List.of(type.getRecordComponents());
+          try {
+            return new Shape(
+                parts,
+                type.getConstructor(
+                    parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new)));
+          } catch (NoSuchMethodException e) {
+            throw new IllegalArgumentException("cannot create " + type, e);
+          }
+        }
+      };
 
   private Records() {}
 
@@ -60,12 +80,12 @@ public final class Records {
       return known == null ? named.getEnumConstants()[0] : known;
     }
     Map<?, ?> fields = json instanceof Map<?, ?> map ? map : Map.of();
-    RecordComponent[] parts = ((Class<?>) type).getRecordComponents();
+    Shape shape = SHAPES.get((Class<?>) type);
     try {
-      return ((Class<?>) type)
-          .getConstructor(Stream.of(parts).map(RecordComponent::getType).toArray(Class<?>[]::new))
+      return shape
+          .constructor()
           .newInstance(
-              Stream.of(parts)
+              shape.parts().stream()
                   .map(part -> bind(fields.get(part.getName()), part.getGenericType()))
                   .toArray());
     } catch (ReflectiveOperationException e) {
