@@ -186,6 +186,18 @@ public record Assignment(
     return owner().map(Candidate::node).or(() -> formerOwners.stream().findFirst());
   }
 
+  /** Returns whether the named node is the owner or a standby of the address. */
+  public boolean hasCandidate(String node) {
+    // Count with an index, because speakers ask this for every address of each plan, and an
+    // iterator would be garbage.
+    for (int i = 0; i < candidates.size(); i++) {
+      if (candidates.get(i).node().equals(node)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public boolean isOwnedBy(String node) {
     return !candidates.isEmpty() && candidates.get(0).node().equals(node);
   }

@@ -1,9 +1,11 @@
 package io.herald.model.plan;
 
 import io.herald.model.net.Hashes;
+import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +15,10 @@ import java.util.stream.IntStream;
  * A {@link Plan} that is divided for replication into parts, by the hash of each address, and a
  * head that lists the parts' versions. Each part fits into one message, however many addresses
  * there are, and a change rewrites only the head and the parts that it affects.
+ *
+ * @param source the assignments that were divided, against which the next plan is compared
  */
-public record MultipartPlan(Head head, List<Part> parts) {
+public record MultipartPlan(Head head, List<Part> parts, AddressMap<Assignment> source) {
 
   /**
    * The table of contents of a plan that is replicated in several parts. A speaker can use the plan
@@ -86,20 +90,32 @@ public record MultipartPlan(Head head, List<Part> parts) {
    */
   public static MultipartPlan of(Plan plan, Optional<MultipartPlan> before) {
     int count = count(plan.assignments().size(), before.map(last -> last.parts.size()).orElse(1));
+    Optional<MultipartPlan> alike = before.filter(last -> last.parts.size() == count);
+    AddressMap<Assignment> source = plan.byAddress();
+    BitSet touched = new BitSet();
+    alike.ifPresentOrElse(
+        last ->
+            source
+                .changesSince(last.source)
+                .forEach(change -> touched.set(partOf(change.address(), count))),
+        () -> touched.set(0, count));
     List<List<Assignment>> split =
         IntStream.range(0, count).<List<Assignment>>mapToObj(i -> new ArrayList<>()).toList();
-    for (Assignment assignment : plan.assignments().values()) {
-      split.get(Hashes.block(assignment.address()) & (count - 1)).add(assignment);
-    }
+    source.forEach(
+        (address, assignment) -> {
+          int index = partOf(address, count);
+          if (touched.get(index)) {
+            split.get(index).add(assignment);
+          }
+        });
     List<Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Part next = new Part(plan.version(), count, withTruncatedNames(split.get(i)));
       int index = i;
       parts.add(
-          before
-              .filter(last -> last.parts.size() == count)
+          alike
               .map(last -> last.parts.get(index))
-              .filter(last -> last.assignments.equals(next.assignments))
+              .filter(last -> !touched.get(index) || last.assignments.equals(next.assignments))
               .orElse(next));
     }
     Head head =
@@ -109,7 +125,11 @@ public record MultipartPlan(Head head, List<Part> parts) {
             plan.pools(),
             plan.probeTargets(),
             count == 1 ? Optional.of(parts.get(0)) : Optional.empty());
-    return new MultipartPlan(head, parts);
+    return new MultipartPlan(head, parts, source);
+  }
+
+  private static int partOf(IpAddress address, int count) {
+    return Hashes.block(address) & (count - 1);
   }
 
   /**

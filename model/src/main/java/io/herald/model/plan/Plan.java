@@ -3,8 +3,8 @@ package io.herald.model.plan;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -28,7 +28,7 @@ public record Plan(
   public static final Plan EMPTY = new Plan(PlanVersion.NONE, new TreeMap<>(), List.of());
 
   public Plan {
-    assignments = Collections.unmodifiableSortedMap(new TreeMap<>(assignments));
+    assignments = AddressMap.copyOf(assignments);
     pools = List.copyOf(pools);
     probeTargets = List.copyOf(probeTargets);
   }
@@ -44,9 +44,7 @@ public record Plan(
 
   public static Plan of(
       PlanVersion version, Collection<Assignment> assignments, List<IpRange> pools) {
-    TreeMap<IpAddress, Assignment> byAddress = new TreeMap<>();
-    assignments.forEach(assignment -> byAddress.put(assignment.address(), assignment));
-    return new Plan(version, byAddress, pools);
+    return new Plan(version, AddressMap.of(assignments, Assignment::address), pools);
   }
 
   /**
@@ -55,13 +53,19 @@ public record Plan(
    * thousands of them is then a fast identity check.
    */
   public Plan sharing(Plan earlier) {
-    TreeMap<IpAddress, Assignment> shared = new TreeMap<>(assignments);
-    shared.replaceAll(
-        (address, assignment) -> {
-          Assignment before = earlier.assignments.get(address);
-          return assignment.equals(before) ? before : assignment.shared();
-        });
+    AddressMap<Assignment> shared =
+        byAddress()
+            .mapValues(
+                assignment -> {
+                  Assignment before = earlier.assignments.get(assignment.address());
+                  return Objects.equals(assignment, before) ? before : assignment.shared();
+                });
     return new Plan(version, shared, pools, probeTargets);
+  }
+
+  /** Returns {@link #assignments} as a map that can find its changes quickly. */
+  public AddressMap<Assignment> byAddress() {
+    return AddressMap.copyOf(assignments);
   }
 
   public Optional<Assignment> assignment(IpAddress address) {
