@@ -51,9 +51,13 @@ public final class PlanAssembly {
         && !head.parts().get(number).isAfter(part.version());
   }
 
+  boolean hasHeadAfter(PlanVersion known) {
+    return head != null && head.version().isAfter(known);
+  }
+
   /** Returns the newest plan, if it is newer than {@code known} and all its parts have arrived. */
   public Optional<Plan> planAfter(PlanVersion known) {
-    if (head == null || !head.version().isAfter(known) || !missing().isEmpty()) {
+    if (head == null || !hasHeadAfter(known) || !missing().isEmpty()) {
       return Optional.empty();
     }
     parts.keySet().removeIf(number -> number >= head.parts().size());

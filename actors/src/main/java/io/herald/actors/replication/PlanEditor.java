@@ -28,7 +28,7 @@ final class PlanEditor implements ValuePublisher.Editor<Plan, PlanEditor.Seen> {
   record Seen(Plan plan, boolean read) {}
 
   private final Consumer<Plan> onNewerPlan;
-  private Plan latest = Plan.EMPTY;
+  private volatile Plan latest = Plan.EMPTY;
   private Optional<MultipartPlan> published = Optional.empty();
   private boolean hasRead;
 
@@ -45,7 +45,8 @@ final class PlanEditor implements ValuePublisher.Editor<Plan, PlanEditor.Seen> {
               RetriedRead.<Plan>ofAttempts(
                   attempt -> read(system, attempt), plan -> observer.accept(new Seen(plan, true))),
               "previous");
-          return PlanReplica.follow(plan -> observer.accept(new Seen(plan, false)));
+          return PlanReplica.follow(
+              () -> latest.version(), plan -> observer.accept(new Seen(plan, false)));
         });
   }
 

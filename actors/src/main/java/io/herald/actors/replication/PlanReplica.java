@@ -10,12 +10,16 @@ import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -84,12 +88,42 @@ public final class PlanReplica {
 
   /** Returns an actor that passes the current plan and every newer one to the listener. */
   public static Behavior<Object> follow(Consumer<Plan> listener) {
+    return follow(() -> PlanVersion.NONE, listener);
+  }
+
+  /**
+   * Returns an actor that passes each plan that is newer than the supplied version to the listener.
+   * It decodes the parts only for such a plan, so that an allocator does not decode its own.
+   */
+  static Behavior<Object> follow(Supplier<PlanVersion> known, Consumer<Plan> listener) {
     PlanAssembly assembly = new PlanAssembly();
-    return new ValueFollower<Plan>(
-            TABLE.table(),
-            TABLE.decoder(assembly::add, assembly::add),
-            last -> assembly.planAfter(last.orElse(Plan.EMPTY).version()))
-        .follow(listener);
+    Map<String, byte[]> encoded = new HashMap<>();
+    ReplicatedTable.Listener decoder =
+        TABLE.decoder(
+            head -> {
+              // A part inside the head replaces the first part that has arrived on its own.
+              head.singlePart().ifPresent(part -> encoded.remove("0"));
+              assembly.add(head);
+            },
+            assembly::add);
+    ReplicatedTable.Listener registers =
+        (name, bytes) -> {
+          if (name.equals(MultipartValue.HEAD)) {
+            decoder.accept(name, bytes);
+          } else {
+            encoded.put(name, bytes);
+          }
+        };
+    UnaryOperator<Optional<Plan>> join =
+        last -> {
+          if (!assembly.hasHeadAfter(known.get())) {
+            return Optional.empty();
+          }
+          encoded.forEach((name, bytes) -> TABLE.table().pass(name, bytes, decoder));
+          encoded.clear();
+          return assembly.planAfter(last.orElse(Plan.EMPTY).version());
+        };
+    return new ValueFollower<>(TABLE.table(), registers, join).follow(listener);
   }
 
   /**

@@ -130,11 +130,15 @@ public record ReplicatedTable(String prefix) {
    * for example because another release wrote it, this method logs a warning and skips the value.
    */
   void pass(Key<?> key, LWWRegister<byte[]> register, Listener listener) {
+    pass(key.id().substring(prefix.length()), register.getValue(), listener);
+  }
+
+  void pass(String name, byte[] bytes, Listener listener) {
     try {
-      listener.accept(key.id().substring(prefix.length()), register.getValue());
+      listener.accept(name, bytes);
     } catch (IOException | IllegalArgumentException e) {
       log.atWarn()
-          .addKeyValue("key", key.id())
+          .addKeyValue("key", prefix + name)
           .setCause(e)
           .log("a replicated value cannot be decoded");
     }

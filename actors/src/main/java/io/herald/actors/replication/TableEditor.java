@@ -7,12 +7,14 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.table.AddressEntry;
 import io.herald.model.table.Table;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 final class TableEditor<S, E extends AddressEntry>
     implements ValuePublisher.Editor<Table<S, E>, TableEditor.Seen<S, E>> {
 
-  /** A replicated register of the table. */
+  /** A replicated register of the table, unless it holds what this editor has last written. */
   sealed interface Seen<S, E> {}
 
   private record SeenHead<S, E>(Table.Head<S> head) implements Seen<S, E> {}
 
-  private record SeenPart<S, E>(int number, Table.Part<E> part) implements Seen<S, E> {}
+  private record SeenPart<S, E>(PlanVersion version) implements Seen<S, E> {}
 
   private final TableReplica<S, E> replica;
   private final LongSupplier term;
@@ -46,11 +48,10 @@ final class TableEditor<S, E extends AddressEntry>
   private List<List<E>> parts = List.of();
 
   /**
-   * The entries that were sent for each part that had to be shortened to fit into a message, by the
-   * part's index. The other parts are not stored here, because an unchanged part would keep the
-   * entries of an older table in memory.
+   * The bytes that this editor has last written to each register, by the register's name. The actor
+   * that watches the table reads them too, so that it need not decode the editor's own writes.
    */
-  private final Map<Integer, List<E>> shortenedParts = new HashMap<>();
+  private final Map<String, byte[]> written = new ConcurrentHashMap<>();
 
   TableEditor(TableReplica<S, E> replica, LongSupplier term, Consumer<S> onEarlierData, int limit) {
     this.replica = replica;
@@ -61,29 +62,31 @@ final class TableEditor<S, E extends AddressEntry>
 
   @Override
   public Behavior<?> watch(Consumer<Seen<S, E>> observer) {
-    return replica
-        .pieces()
-        .follow(
-            head -> observer.accept(new SeenHead<>(head)),
-            (number, part) -> observer.accept(new SeenPart<>(number, part)));
+    ReplicatedTable.Listener decoder =
+        replica
+            .pieces()
+            .decoder(
+                head -> observer.accept(new SeenHead<>(head)),
+                (number, part) -> observer.accept(new SeenPart<>(part.version())));
+    return ValueFollower.ofRegisters(
+        replica.pieces().table(),
+        (name, bytes) -> {
+          if (!Arrays.equals(bytes, written.get(name))) {
+            decoder.accept(name, bytes);
+          }
+        });
   }
 
   @Override
   public Optional<Revision> observe(Seen<S, E> seen) {
     if (seen instanceof SeenPart<S, E> one) {
-      return supersede(
-          one.part().version(),
-          published != null && one.part().entries().equals(sentPart(one.number())));
+      return supersede(one.version());
     }
     Table.Head<S> head = ((SeenHead<S, E>) seen).head();
     if (published == null) {
       onEarlierData.accept(head.shared());
     }
-    return supersede(head.version(), published != null && head.shared().equals(published.shared()));
-  }
-
-  private List<E> sentPart(int number) {
-    return shortenedParts.getOrDefault(number, parts.get(number));
+    return supersede(head.version());
   }
 
   /**
@@ -91,11 +94,9 @@ final class TableEditor<S, E extends AddressEntry>
    * version than this editor's, or the same version with other content. An earlier allocator's
    * version can be newer if the Lease was deleted, which resets the counter on which versions are
    * based.
-   *
-   * @param isOurs whether the replicated data equals what this editor wrote
    */
-  private Optional<Revision> supersede(PlanVersion version, boolean isOurs) {
-    if (latestVersion.isAfter(version) || (version.equals(latestVersion) && isOurs)) {
+  private Optional<Revision> supersede(PlanVersion version) {
+    if (latestVersion.isAfter(version)) {
       return Optional.empty();
     }
     latestVersion = version;
@@ -113,14 +114,7 @@ final class TableEditor<S, E extends AddressEntry>
     List<Piece> changed = new ArrayList<>();
     for (int i = 0; i < next.size(); i++) {
       if (published == null || !next.get(i).equals(parts.get(i))) {
-        TableReplica.Encoded<E> part =
-            replica.encode(i, new Table.Part<>(version, next.get(i)), limit);
-        if (part.entries().equals(next.get(i))) {
-          shortenedParts.remove(i);
-        } else {
-          shortenedParts.put(i, part.entries());
-        }
-        changed.add(part.piece());
+        changed.add(replica.encode(i, new Table.Part<>(version, next.get(i)), limit).piece());
       }
     }
     firstVersion = published == null ? version : firstVersion;
@@ -132,6 +126,8 @@ final class TableEditor<S, E extends AddressEntry>
     if (head.isPresent() || !changed.isEmpty()) {
       latestVersion = version;
     }
+    Stream.concat(changed.stream(), head.stream())
+        .forEach(piece -> written.put(piece.name(), piece.bytes()));
     published = table;
     parts = next;
     return Optional.of(new Revision(version, changed, head));

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -232,5 +233,33 @@ class MultipartPlanTest {
 
     assertThat(ReplicatedCodecs.PLAN_PART.read(ReplicatedCodecs.PLAN_PART.write(part)))
         .isEqualTo(part);
+  }
+
+  @Test
+  void of_afterRandomChanges_hasThePartsOfAFreshDivision_andSendsThoseThatDiffer() {
+    Random random = new Random(1);
+    var assignments = new TreeMap<>(plan(1, 900, 3, 1).assignments());
+    MultipartPlan last = MultipartPlan.of(plan(1, 900, 3, 1), Optional.empty());
+    for (int sequence = 2; sequence < 60; sequence++) {
+      for (int i = random.nextInt(3); i > 0; i--) {
+        IpAddress address =
+            IpAddress.parse("10.0." + random.nextInt(5) + "." + random.nextInt(256));
+        assignments.compute(
+            address,
+            (key, old) -> random.nextBoolean() ? null : assignment(key, 3, 1 + random.nextInt(2)));
+      }
+      Plan plan = new Plan(new PlanVersion(1, sequence), assignments, List.of());
+
+      MultipartPlan next = MultipartPlan.of(plan, Optional.of(last));
+
+      List<MultipartPlan.Part> fresh = MultipartPlan.of(plan, Optional.empty()).parts();
+      for (int i = 0; i < fresh.size(); i++) {
+        List<Assignment> expected = fresh.get(i).assignments();
+        assertThat(next.parts().get(i).assignments()).isEqualTo(expected);
+        assertThat(next.changed().contains(i))
+            .isEqualTo(!expected.equals(last.parts().get(i).assignments()));
+      }
+      last = next;
+    }
   }
 }
