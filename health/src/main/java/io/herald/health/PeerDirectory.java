@@ -3,6 +3,7 @@ package io.herald.health;
 import io.herald.health.heartbeat.PeerSet;
 import io.herald.health.heartbeat.WatchPlan;
 import io.herald.health.neighbor.NodeIdentity;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates between node names and the socket addresses that the heartbeat protocol uses, and
@@ -35,6 +37,11 @@ final class PeerDirectory {
    * watches the heartbeats of the nodes that precede it in a list, as {@link WatchPlan} describes.
    */
   private Set<List<String>> candidateLists = Set.of();
+
+  private AddressMap<Assignment> planned = AddressMap.empty();
+
+  /** For each list of an owner and standbys in {@link #planned}, how many addresses have it. */
+  private final Map<List<String>, Integer> plannedLists = new HashMap<>();
 
   /**
    * The heartbeat addresses of the cluster members, oldest first. The allocator usually runs on the
@@ -75,10 +82,12 @@ final class PeerDirectory {
    * heartbeats, and returns whether that has changed.
    */
   boolean updateCandidates(Plan plan, List<SpreadAddress> spread) {
-    Set<List<String>> lists =
-        plan.assignments().values().stream()
-            .map(assignment -> assignment.candidates().stream().map(Candidate::node).toList())
-            .collect(Collectors.toCollection(HashSet::new));
+    for (AddressMap.Change<Assignment> change : plan.byAddress().changesSince(planned)) {
+      count(change.before(), -1);
+      count(change.after(), 1);
+    }
+    planned = plan.byAddress();
+    Set<List<String>> lists = new HashSet<>(plannedLists.keySet());
     for (SpreadAddress entry : spread) {
       // The owner of a spread address passes its connections on to other nodes, and has to notice
       // when one of them fails. Add a list with each such node before the owner, because a speaker
@@ -94,6 +103,15 @@ final class PeerDirectory {
     boolean changed = !lists.equals(candidateLists);
     candidateLists = lists;
     return changed;
+  }
+
+  private void count(@Nullable Assignment assignment, int change) {
+    if (assignment != null) {
+      plannedLists.merge(
+          assignment.candidates().stream().map(Candidate::node).toList(),
+          change,
+          (before, added) -> before + added == 0 ? null : before + added);
+    }
   }
 
   /**

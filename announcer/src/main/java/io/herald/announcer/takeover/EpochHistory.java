@@ -6,7 +6,6 @@ import io.herald.model.plan.Claim;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Records for each address the highest epoch that any node is known to have used, and the epoch up
@@ -47,10 +46,10 @@ final class EpochHistory {
     probeUpTo.merge(address, epoch, Math::max);
   }
 
-  void retain(Set<IpAddress> addresses) {
-    highestSeen.keySet().retainAll(addresses);
-    probeUpTo.keySet().retainAll(addresses);
-    claims.keySet().retainAll(addresses);
+  void remove(IpAddress address) {
+    highestSeen.remove(address);
+    probeUpTo.remove(address);
+    claims.remove(address);
   }
 
   long highestSeen(IpAddress address) {

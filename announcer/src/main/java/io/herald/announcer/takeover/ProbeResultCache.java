@@ -2,7 +2,6 @@ package io.herald.announcer.takeover;
 
 import io.herald.model.net.IpAddress;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -123,9 +122,5 @@ final class ProbeResultCache {
             last.result() == LanProbeState.SPEAKER || last.result() == LanProbeState.PROXY
                 ? new Answer(LanProbeState.NOT_PROBED, last.epoch(), last.at(), last.proxySince())
                 : last);
-  }
-
-  void retain(Collection<IpAddress> addresses) {
-    answers.keySet().retainAll(addresses);
   }
 }

@@ -4,6 +4,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
@@ -12,11 +13,11 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -38,7 +39,13 @@ public final class SituationTracker {
   private Plan plan = Plan.EMPTY;
 
   /** The assignments of the plan whose owners are being drained. They are read twice a second. */
-  private List<Assignment> retiring = List.of();
+  private final Map<IpAddress, Assignment> retiring = new TreeMap<>();
+
+  /**
+   * The addresses outside the plan about which epochs or probe results may be stored. Those are
+   * discarded unless the next plan has the address.
+   */
+  private final Set<IpAddress> unplanned = new HashSet<>();
 
   private OwnLinks links = OwnLinks.UNKNOWN;
 
@@ -67,30 +74,54 @@ public final class SituationTracker {
     if (!next.version().isAfter(plan.version())) {
       return Optional.empty();
     }
-    next.assignments().values().stream()
-        .filter(assignment -> mayBeAnswered(assignment.address()))
-        .forEach(assignment -> epochs.requireProbe(assignment.address(), assignment.epoch()));
-    Plan before = plan;
-    plan = next.sharing(before);
-    retiring = plan.assignments().values().stream().filter(Assignment::retiring).toList();
+    requireProbes(next);
+    Set<IpAddress> changed = new HashSet<>();
+    for (AddressMap.Change<Assignment> change : next.byAddress().changesSince(plan.byAddress())) {
+      changed.add(change.address());
+      retiring.compute(
+          change.address(),
+          (address, unused) ->
+              change.after() != null && change.after().retiring() ? change.after() : null);
+      if (change.after() == null) {
+        unplanned.add(change.address());
+      }
+    }
+    plan = next;
     competitors.removeObsolete(plan);
-    epochs.retain(plan.assignments().keySet());
-    probeResults.retain(plan.assignments().keySet());
-    return Optional.of(changes(before));
+    unplanned.removeIf(plan.assignments()::containsKey);
+    unplanned.forEach(epochs::remove);
+    unplanned.forEach(probeResults::remove);
+    unplanned.clear();
+    return Optional.of(changed);
   }
 
   /**
-   * Returns whether another node may be answering for the address, contrary to the plan that is
-   * about to be applied. That is possible if this is the process's first plan, which may be older
-   * than a takeover, or if the previous owner is unreachable and so cannot receive the plan.
+   * Requires a probe for each address for which another node may be answering, contrary to the plan
+   * that is about to be applied. That is possible if this is the process's first plan, which may be
+   * older than a takeover, or if the previous owner is unreachable and so cannot receive the plan.
    */
-  private boolean mayBeAnswered(IpAddress address) {
-    return plan.version().equals(PlanVersion.NONE)
-        || plan.assignment(address)
-            .flatMap(Assignment::owner)
-            .map(Candidate::node)
-            .filter(owner -> !owner.equals(node) && peers.isOutOfReach(owner))
-            .isPresent();
+  private void requireProbes(Plan next) {
+    Map<String, Boolean> outOfReach = new HashMap<>(Map.of(node, false));
+    Function<String, Boolean> test = peers::isOutOfReach;
+    Set<IpAddress> doubtful =
+        plan.version().equals(PlanVersion.NONE)
+            ? next.assignments().keySet()
+            : plan.byAddress()
+                .addressesWhere(
+                    planned ->
+                        !planned.candidates().isEmpty()
+                            && outOfReach.computeIfAbsent(
+                                planned.candidates().get(0).node(), test));
+    for (IpAddress address : doubtful) {
+      next.assignment(address).ifPresent(planned -> epochs.requireProbe(address, planned.epoch()));
+    }
+  }
+
+  /** Notes that a fact about the address is about to be stored, which the next plan may discard. */
+  private void noteFact(IpAddress address) {
+    if (!plan.assignments().containsKey(address)) {
+      unplanned.add(address);
+    }
   }
 
   /**
@@ -100,16 +131,12 @@ public final class SituationTracker {
    */
   public void resume(Plan last) {
     applyPlan(last);
-    last.assignments().forEach((address, planned) -> epochs.recordSeen(address, planned.epoch()));
-  }
-
-  private Set<IpAddress> changes(Plan before) {
-    Set<IpAddress> changed = new HashSet<>(before.assignments().keySet());
-    changed.addAll(plan.assignments().keySet());
-    changed.removeIf(
-        address ->
-            Objects.equals(before.assignments().get(address), plan.assignments().get(address)));
-    return changed;
+    last.assignments()
+        .forEach(
+            (address, planned) -> {
+              noteFact(address);
+              epochs.recordSeen(address, planned.epoch());
+            });
   }
 
   public void updateLinks(OwnLinks next) {
@@ -144,6 +171,7 @@ public final class SituationTracker {
   public void recordOwnClaim(Claim claim) {
     IpAddress address = claim.address();
     if (plan.version().equals(PlanVersion.NONE) || plan.assignment(address).isPresent()) {
+      noteFact(address);
       epochs.requireProbe(address, claim.epoch());
       epochs.recordSeen(address, claim.epoch());
     }
@@ -159,6 +187,7 @@ public final class SituationTracker {
    */
   public void recordClaim(Claim claim) {
     IpAddress address = claim.address();
+    noteFact(address);
     epochs.recordClaim(claim);
     competitors.record(claim, own.claim(address));
   }
@@ -214,11 +243,13 @@ public final class SituationTracker {
    * each repetition.
    */
   public boolean recordProbeStart(IpAddress address) {
+    noteFact(address);
     return probeResults.put(
         address, LanProbeState.PENDING, plannedEpoch(address), nanoTime.getAsLong());
   }
 
   public void recordProbeResult(IpAddress address, LanProbeState answer) {
+    noteFact(address);
     probeResults.put(address, answer, plannedEpoch(address), nanoTime.getAsLong());
   }
 
@@ -330,22 +361,20 @@ public final class SituationTracker {
    * and those for which this node has to step in because neither the owner nor a standby can
    * answer.
    */
-  public List<IpAddress> sharedWith(String other) {
-    return plan.assignments().values().stream()
-        .filter(
+  public Set<IpAddress> sharedWith(String other) {
+    return plan.byAddress()
+        .addressesWhere(
             planned ->
-                planned.candidate(node).isPresent()
-                    ? planned.candidate(other).isPresent()
-                    : asFallback(planned).isPresent())
-        .map(Assignment::address)
-        .toList();
+                planned.hasCandidate(node)
+                    ? planned.hasCandidate(other)
+                    : asFallback(planned).isPresent());
   }
 
   /**
    * Returns the addresses for which this node is the owner or a standby, or has to step in because
    * none of those can answer.
    */
-  public List<IpAddress> candidacies() {
+  public Set<IpAddress> candidacies() {
     return sharedWith(node);
   }
 
@@ -357,7 +386,7 @@ public final class SituationTracker {
    */
   private Optional<Assignment> asFallback(Assignment planned) {
     if (planned.fallbacks().isEmpty()
-        || planned.candidate(node).isPresent()
+        || planned.hasCandidate(node)
         || (own.announcedAddress(planned.address()).isEmpty() && !peers.isLeftToSelf(planned))) {
       return Optional.empty();
     }
@@ -374,7 +403,7 @@ public final class SituationTracker {
    */
   public Map<IpAddress, LinkSelection> newClientAddresses() {
     Map<IpAddress, LinkSelection> newClientAddresses = new HashMap<>();
-    for (Assignment planned : retiring) {
+    for (Assignment planned : retiring.values()) {
       if (Retirement.answersNewClients(situation(planned.address()))) {
         newClientAddresses.put(planned.address(), AnnouncedAddress.linksOf(node, planned));
       }

@@ -1,8 +1,8 @@
 package io.herald.announcer.wire;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.AddressSet;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
@@ -15,7 +15,7 @@ final class Subscriptions {
   private final LinkPorts ports;
   private final Executor monitor;
   private final Predicate<IpAddress> isAnnounced;
-  private final Set<IpAddress> standbys = ConcurrentHashMap.newKeySet();
+  private volatile AddressSet standbys = AddressSet.EMPTY;
 
   /**
    * The addresses that this speaker answers for on behalf of other nodes. Only the thread of {@code
@@ -49,17 +49,11 @@ final class Subscriptions {
     return standbys.contains(address);
   }
 
-  void updateStandbys(Set<IpAddress> next) {
-    for (IpAddress address : next) {
-      if (standbys.add(address)) {
-        add(address);
-      }
-    }
-    for (IpAddress address : standbys) {
-      if (!next.contains(address) && standbys.remove(address)) {
-        remove(address);
-      }
-    }
+  synchronized void updateStandbys(AddressSet next) {
+    AddressSet before = standbys;
+    standbys = next;
+    next.minus(before).forEach(this::add);
+    before.minus(next).forEach(this::remove);
   }
 
   void updateStandIns(Set<IpAddress> next) {

@@ -11,6 +11,7 @@ import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.MacAddress;
+import io.herald.model.plan.AddressSet;
 import io.herald.model.plan.LinkSelection;
 import io.herald.packets.capture.CaptureFilter;
 import io.herald.packets.link.LinkMonitor;
@@ -91,7 +92,7 @@ record WireAddresses(
 
   @Override
   public void standBy(Collection<IpAddress> addresses) {
-    subscriptions.updateStandbys(Set.copyOf(addresses));
+    subscriptions.updateStandbys(AddressSet.copyOf(addresses));
   }
 
   /**

@@ -97,6 +97,18 @@ class SituationTrackerTest {
   }
 
   @Test
+  void claimForAnAddressOutsideThePlan_isForgottenWithTheNextPlan() {
+    IpAddress other = VIP.next();
+    tracker.recordClaim(new Claim(other, "a", 7, true));
+    tracker.recordClaim(new Claim(VIP, "a", 7, true));
+
+    tracker.applyPlan(plan(2, 4, "a", "b", "c"));
+
+    assertThat(tracker.situation(other)).usingRecursiveComparison().isEqualTo(tracker.situation(other.next()));
+    assertThat(tracker.mayBeWithLaterOwner(VIP)).isTrue();
+  }
+
+  @Test
   void addressFreedAndReassigned_isNewToTheLan() {
     tracker.applyPlan(plan(2, 1, "b", "a"));
     started(new Claim(VIP, "b", 1, false));
