@@ -4,6 +4,7 @@ import io.herald.datapath.kernel.Kernel;
 import io.herald.datapath.kernel.LeasedTable;
 import io.herald.datapath.kernel.Nft;
 import io.herald.datapath.kernel.host.HostState;
+import io.herald.datapath.kernel.script.TableContent;
 import io.herald.datapath.local.GatewayTable;
 import io.herald.datapath.local.Gateways;
 import io.herald.datapath.local.VirtualMacs;
@@ -17,6 +18,7 @@ import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.DataPlane.Feature;
@@ -87,10 +89,10 @@ public final class AddressRules implements AutoCloseable {
       Map<String, String> problems) {}
 
   /**
-   * The cached nftables script for ping, with the inputs from which it was generated. It is cached
-   * because generating it takes time in proportion to the number of addresses.
+   * The content of the nftables table for ping, with the inputs that it matches. It is kept because
+   * generating it takes time in proportion to the number of addresses.
    */
-  private record PingScript(List<NodeRulesAddress> table, List<Link> links, String text) {}
+  private record Ping(AddressMap<NodeRulesAddress> table, List<Link> links, TableContent content) {}
 
   interface Step {
     void run() throws IOException, InterruptedException;
@@ -101,7 +103,7 @@ public final class AddressRules implements AutoCloseable {
   private final Loop loop = new Loop("herald-served", this::round);
   private final AtomicBoolean changed = new AtomicBoolean();
   private final AtomicBoolean beaconsRequested = new AtomicBoolean();
-  private volatile Optional<List<NodeRulesAddress>> table = Optional.empty();
+  private volatile Optional<AddressMap<NodeRulesAddress>> table = Optional.empty();
   private volatile Map<String, SpeakerReport> reports = Map.of();
   private volatile NodeView nodes = NodeView.EMPTY;
   private final AtomicReference<Map<String, Long>> deadSince = new AtomicReference<>(Map.of());
@@ -115,7 +117,7 @@ public final class AddressRules implements AutoCloseable {
   private final LeasedTable pingTable;
   private final GatewayTable gatewayTable;
   private final Map<String, String> problems = new HashMap<>();
-  private PingScript ping = new PingScript(List.of(), List.of(), "");
+  private Ping ping = new Ping(AddressMap.empty(), List.of(), TableContent.NONE);
   private HostState host = HostState.PLAIN;
 
   private AddressRules(
@@ -151,7 +153,7 @@ public final class AddressRules implements AutoCloseable {
   }
 
   public void updateTable(List<NodeRulesAddress> next) {
-    table = Optional.of(next);
+    table = Optional.of(AddressMap.of(next, NodeRulesAddress::address));
     wake();
   }
 
@@ -214,11 +216,11 @@ public final class AddressRules implements AutoCloseable {
     long pause = INTERVAL.toNanos();
     if (table.isPresent() && own != null) {
       DataPlane dataPlane = DataPlane.of(node, reports);
-      Optional<List<NodeRulesAddress>> usable = table.filter(unused -> isTableMaintained());
-      List<NodeRulesAddress> current =
+      Optional<AddressMap<NodeRulesAddress>> usable = table.filter(unused -> isTableMaintained());
+      AddressMap<NodeRulesAddress> current =
           usable
               .filter(unused -> dataPlane.allows(Feature.PING_AND_VIRTUAL_MACS))
-              .orElse(List.of());
+              .orElse(AddressMap.empty());
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
       syncPods(usable.filter(unused -> dataPlane.allows(Feature.SKIPPING_PODS)), own);
@@ -263,13 +265,13 @@ public final class AddressRules implements AutoCloseable {
    */
   private List<GatewayStatus> syncGateways(DataPlane dataPlane, SpeakerReport own)
       throws InterruptedException {
-    List<NodeRulesAddress> all = table.orElseThrow();
+    AddressMap<NodeRulesAddress> all = table.orElseThrow();
     if (dataPlane.allows(Feature.GATEWAYS)) {
       return gatewayTable.sync(all, own.links(), this::readHost, System.nanoTime());
     }
-    gatewayTable.sync(List.of(), own.links(), this::readHost, System.nanoTime());
+    gatewayTable.sync(AddressMap.empty(), own.links(), this::readHost, System.nanoTime());
     String fix = "remove the pool's gateway, and route the replies on the nodes instead";
-    return all.stream()
+    return all.values().stream()
         .flatMap(entry -> entry.gateway().stream())
         .distinct()
         .map(gateway -> new GatewayStatus(gateway.toString(), "", false, KubeProxy.REPLACED, fix))
@@ -290,16 +292,12 @@ public final class AddressRules implements AutoCloseable {
                     || nodes.status(report.node()) == NodeStatus.NODE_DOWN);
   }
 
-  private VirtualMacStatus syncMacs(List<NodeRulesAddress> current, SpeakerReport own)
+  private VirtualMacStatus syncMacs(AddressMap<NodeRulesAddress> current, SpeakerReport own)
       throws InterruptedException {
     if (!options.virtualMacs()) {
       return new VirtualMacStatus("herald.virtual-macs.enabled is off", Map.of(), Map.of());
     }
-    Set<IpAddress> wanted =
-        current.stream()
-            .filter(NodeRulesAddress::virtualMac)
-            .map(NodeRulesAddress::address)
-            .collect(Collectors.toSet());
+    Set<IpAddress> wanted = current.addressesWhere(NodeRulesAddress::virtualMac);
     if (beaconsRequested.getAndSet(false)) {
       macs.repeatBeacons();
     }
@@ -339,7 +337,7 @@ public final class AddressRules implements AutoCloseable {
                 Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet())));
   }
 
-  private void syncPods(Optional<List<NodeRulesAddress>> current, SpeakerReport own)
+  private void syncPods(Optional<AddressMap<NodeRulesAddress>> current, SpeakerReport own)
       throws InterruptedException {
     Map<String, Long> boots = new HashMap<>();
     reports.forEach((name, report) -> boots.put(name, report.boot()));
@@ -349,16 +347,21 @@ public final class AddressRules implements AutoCloseable {
     attempt(RESETTING, pods::cleanConntrack);
   }
 
-  private long syncPing(List<NodeRulesAddress> current, SpeakerReport own)
+  private long syncPing(AddressMap<NodeRulesAddress> current, SpeakerReport own)
       throws InterruptedException {
-    List<NodeRulesAddress> pinged = options.answerPing() ? current : List.of();
-    if (!ping.table().equals(pinged) || !ping.links().equals(own.links())) {
-      ping =
-          new PingScript(
-              pinged, own.links(), PingRules.script(pinged, host.devices(own.links()).values()));
-    }
-    return attempt("answer ping", () -> pingTable.sync(ping.text(), System.nanoTime()))
-        ? pinged.stream().filter(entry -> !entry.pingSources().isEmpty()).count()
+    AddressMap<NodeRulesAddress> pinged = options.answerPing() ? current : AddressMap.empty();
+    boolean outdated =
+        !ping.links().equals(own.links())
+            || pinged.changesSince(ping.table()).stream().anyMatch(PingRules::isAffectedBy);
+    ping =
+        new Ping(
+            pinged,
+            own.links(),
+            outdated
+                ? PingRules.content(pinged, host.devices(own.links()).values())
+                : ping.content());
+    return attempt("answer ping", () -> pingTable.sync(ping.content(), System.nanoTime()))
+        ? PingRules.count(ping.content())
         : 0;
   }
 

@@ -84,6 +84,7 @@ final class Installer {
             ? inSync
             : new InSync(new Ruleset(target.layout(), existingTables()), now);
     Ruleset ruleset = current.ruleset();
+    ruleset.offerAddresses(target, nft::tryChange);
     String declarations = ruleset.redeclaration();
     Optional<String> script = ruleset.advanceToward(target);
     if (script.isPresent()) {

@@ -15,7 +15,6 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Assignment;
 import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
@@ -119,12 +118,12 @@ final class RingProber {
     // because a verifier's time advances only when probes are sent on its interface.
     Set<String> links = own.links().stream().map(Link::name).collect(Collectors.toSet());
     verifiers.keySet().removeIf(path -> !links.contains(path.link()));
-    List<Assignment> planned =
-        inputs.plan().assignments().values().stream()
-            .filter(assignment -> addresses.contains(assignment.address()))
-            .toList();
+
     rings = new HashMap<>();
-    verifiers.forEach((path, verifier) -> rings.put(path, verifier.ringFor(planned)));
+    verifiers.forEach(
+        (path, verifier) ->
+            rings.put(
+                path, verifier.ringFor(addresses.stream().map(inputs.plan().assignments()::get))));
   }
 
   /**

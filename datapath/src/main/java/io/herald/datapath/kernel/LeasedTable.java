@@ -1,5 +1,6 @@
 package io.herald.datapath.kernel;
 
+import io.herald.datapath.kernel.script.TableContent;
 import io.herald.datapath.kernel.script.Template;
 import java.io.IOException;
 import java.time.Duration;
@@ -7,9 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An nftables table that is always replaced as a whole, and that stops working when the speaker is
- * gone. Its rules match only while the set {@code lease} has an element. That element has a
- * timeout, and the speaker keeps renewing it. Not thread-safe.
+ * An nftables table that stops working when the speaker is gone. It is replaced as a whole, unless
+ * only the addresses in its sets change. Its rules match only while the set {@code lease} has an
+ * element. That element has a timeout, and the speaker keeps renewing it. Not thread-safe.
  */
 public final class LeasedTable {
   /**
@@ -26,10 +27,10 @@ public final class LeasedTable {
   private final Duration renewalInterval;
 
   /**
-   * The script that is loaded in the kernel. The Optional is empty while that is unknown, which is
+   * The content that is loaded in the kernel. The Optional is empty while that is unknown, which is
    * at startup and after a failure.
    */
-  private Optional<String> loaded = Optional.empty();
+  private Optional<TableContent> loaded = Optional.empty();
 
   private long renewedAt;
 
@@ -42,13 +43,18 @@ public final class LeasedTable {
             .formatted(name, lease.toSeconds());
   }
 
+  /** Does the same as {@link #sync(TableContent, long)} for a table that is only a script. */
+  public boolean sync(String rules, long now) throws IOException, InterruptedException {
+    return sync(TableContent.of(rules), now);
+  }
+
   /**
    * Makes the nftables table contain the given sets and chains, or deletes the table if {@code
    * content} is empty. Returns true if the table was replaced or deleted, and false if it needed at
-   * most a renewal of its timeout.
+   * most other addresses in its sets and a renewal of its timeout.
    */
-  public boolean sync(String content, long now) throws IOException, InterruptedException {
-    if (loaded.equals(Optional.of(content)) && (content.isEmpty() || renew(now))) {
+  public boolean sync(TableContent content, long now) throws IOException, InterruptedException {
+    if (updateSets(content) && (content.isEmpty() || renew(now))) {
       return false;
     }
     loaded = Optional.empty();
@@ -56,10 +62,24 @@ public final class LeasedTable {
     if (content.isEmpty()) {
       nft.apply(deletion);
     } else {
-      nft.apply(deletion + declarations + lease("add") + content, leaseSet());
+      nft.apply(deletion + declarations + lease("add") + content.script(name), leaseSet());
     }
     loaded = Optional.of(content);
     renewedAt = now;
+    return true;
+  }
+
+  /**
+   * Brings the loaded table to this content if that needs no other rules, and returns whether it
+   * has.
+   */
+  private boolean updateSets(TableContent content) {
+    TableContent before = loaded.filter(content::hasRulesOf).orElse(null);
+    if (before == null
+        || !(before.equals(content) || nft.tryChange(content.changesSince(before, name)))) {
+      return false;
+    }
+    loaded = Optional.of(content);
     return true;
   }
 

@@ -32,6 +32,14 @@ final class Netlink implements AutoCloseable {
   private static final int HEADER = 16;
   private static final int ATTRIBUTE_HEADER = 4;
   private static final int ENOENT = 2;
+  private static final int BATCH_BEGIN = 16;
+  private static final int BATCH_END = 17;
+
+  /** The number of nftables among the subsystems of netfilter. */
+  private static final int NFTABLES = 10;
+
+  /** A netlink message, whose payload is the part of {@code body} before its position. */
+  record Request(int type, int flags, ByteBuffer body) {}
 
   private final int fd;
   private final byte[] received = new byte[32 << 10];
@@ -52,12 +60,7 @@ final class Netlink implements AutoCloseable {
   void request(int type, int flags, ByteBuffer body, Consumer<ByteBuffer> replies)
       throws IOException {
     ByteBuffer message = buffer(HEADER + body.position());
-    message
-        .putInt(message.capacity())
-        .putShort((short) type)
-        .putShort((short) (flags | REQUEST))
-        .putLong(0)
-        .put(body.flip());
+    put(message, new Request(type, flags, body));
     try {
       Libc.write(fd, message.array(), message.capacity());
       boolean more = true;
@@ -71,6 +74,50 @@ final class Netlink implements AutoCloseable {
     }
   }
 
+  /**
+   * Sends requests to nftables as one transaction, which the kernel applies completely or not at
+   * all.
+   *
+   * @throws IOException if the kernel refuses the transaction, even with the error ENOENT
+   */
+  void transact(List<Request> requests) throws IOException {
+    List<Request> all = new ArrayList<>(List.of(batchMarker(BATCH_BEGIN)));
+    requests.forEach(
+        each -> all.add(new Request(each.type(), each.flags() | ACKNOWLEDGE, each.body())));
+    all.add(batchMarker(BATCH_END));
+    ByteBuffer batch = buffer(all.stream().mapToInt(each -> HEADER + each.body().position()).sum());
+    all.forEach(each -> put(batch, each));
+    try {
+      Libc.write(fd, batch.array(), batch.capacity());
+      // Each acknowledgment is a datagram of its own. If the commit fails, that error comes first.
+      for (int i = 0; i < requests.size(); i++) {
+        Libc.recv(fd, received, received.length, MSG_DONTWAIT);
+        int errno = -ByteBuffer.wrap(received).order(ByteOrder.nativeOrder()).getInt(HEADER);
+        if (errno != 0) {
+          throw refusal(errno);
+        }
+      }
+    } catch (LastErrorException e) {
+      throw new IOException("netlink: " + e.getMessage(), e);
+    }
+  }
+
+  private static Request batchMarker(int type) {
+    return new Request(type, 0, ByteBuffer.allocate(Integer.BYTES).putInt(NFTABLES));
+  }
+
+  private static void put(ByteBuffer out, Request request) {
+    out.putInt(HEADER + request.body().position())
+        .putShort((short) request.type())
+        .putShort((short) (request.flags() | REQUEST))
+        .putLong(0)
+        .put(request.body().flip());
+  }
+
+  private static IOException refusal(int errno) {
+    return new IOException("netlink: the kernel answered with errno " + errno);
+  }
+
   private boolean read(int length, Consumer<ByteBuffer> replies) throws IOException {
     ByteBuffer all = ByteBuffer.wrap(received).order(ByteOrder.nativeOrder());
     for (int at = 0; at < length; at += align(all.getInt(at))) {
@@ -78,7 +125,7 @@ final class Netlink implements AutoCloseable {
       if (type == ERROR || type == DONE) {
         int errno = -all.getInt(at + HEADER);
         if (errno > 0 && errno != ENOENT) {
-          throw new IOException("netlink: the kernel answered with errno " + errno);
+          throw refusal(errno);
         }
         return false;
       }

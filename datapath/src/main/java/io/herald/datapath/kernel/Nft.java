@@ -1,6 +1,7 @@
 package io.herald.datapath.kernel;
 
 import io.herald.datapath.kernel.script.NftNames;
+import io.herald.datapath.kernel.script.SetChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,7 +30,8 @@ public final class Nft {
   public static final Nft INSTALLED =
       new Nft(
           (input, arguments) -> execute(List.of("/usr/sbin/nft"), TIMEOUT, input, arguments),
-          NfTables::exists);
+          NfTables::exists,
+          NfTables::change);
 
   private static final int MAX_MESSAGE = 300;
   private static final String ERROR = "Error: ";
@@ -69,6 +71,7 @@ public final class Nft {
 
   private final Program program;
   private final Predicate<String> knownTables;
+  private final Predicate<List<SetChange>> netlink;
   private volatile boolean isolated;
 
   /**
@@ -84,10 +87,11 @@ public final class Nft {
   }
 
   Nft(Program program) {
-    this(program, table -> false);
+    this(program, table -> false, changes -> false);
   }
 
-  private Nft(Program program, Predicate<String> knownTables) {
+  Nft(Program program, Predicate<String> knownTables, Predicate<List<SetChange>> netlink) {
+    this.netlink = netlink;
     this.program = program;
     this.knownTables = knownTables;
   }
@@ -98,6 +102,15 @@ public final class Nft {
    */
   public boolean isKnownToExist(String table) {
     return knownTables.test(table);
+  }
+
+  /**
+   * Tries to change sets of addresses in one netlink transaction, which is much cheaper than
+   * starting nft. If the result is false, nothing has changed, and the caller must apply a script
+   * instead.
+   */
+  public boolean tryChange(List<SetChange> changes) {
+    return netlink.test(changes);
   }
 
   /**

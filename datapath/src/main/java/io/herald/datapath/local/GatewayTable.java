@@ -11,6 +11,7 @@ import io.herald.model.net.Link;
 import io.herald.model.noderules.GatewayStatus;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.VirtualMacIo;
+import io.herald.model.plan.AddressMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -55,10 +56,10 @@ public final class GatewayTable {
    * the status of each gateway.
    */
   public List<GatewayStatus> sync(
-      List<NodeRulesAddress> all, List<Link> links, Supplier<HostState> host, long now)
+      AddressMap<NodeRulesAddress> all, List<Link> links, Supplier<HostState> host, long now)
       throws InterruptedException {
     List<NodeRulesAddress> entries =
-        all.stream().filter(entry -> entry.gateway().isPresent()).toList();
+        all.addressesWhere(entry -> entry.gateway().isPresent()).stream().map(all::get).toList();
     Map<String, EgressDevice> ports = new TreeMap<>();
     if (!entries.isEmpty()) {
       host.get()

@@ -8,6 +8,7 @@ import io.herald.model.net.Flow;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.ProbeTarget;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class ArrivalReader {
   private List<ProbeTarget> failing = List.of();
   private long readAt = System.nanoTime();
 
-  void updateTable(List<NodeRulesAddress> table) {
+  void updateTable(AddressMap<NodeRulesAddress> table) {
     ports.updateTable(table);
   }
 

@@ -20,6 +20,7 @@ import io.herald.model.net.Link;
 import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.AddressMap;
 import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -133,14 +134,14 @@ public final class PodRules {
    * @param boots identifies the present boot of each node's kernel, with 0 if it is unknown
    */
   public void decide(
-      Optional<List<NodeRulesAddress>> table,
+      Optional<AddressMap<NodeRulesAddress>> table,
       List<Link> links,
       Map<String, Long> declaredDeadAt,
       NodeView nodes,
       Map<String, Long> boots) {
     long now = System.nanoTime();
     deadNodes = skips ? declaredDeadAt.keySet() : Set.of();
-    silentPods.update(table.orElse(List.of()), links, deadNodes);
+    silentPods.update(table.orElse(AddressMap.empty()), links, deadNodes);
     if (table.isPresent() && (skips || !silentNodeTimeout.isZero())) {
       running.stream()
           .filter(each -> each.finishedAt().isDone())

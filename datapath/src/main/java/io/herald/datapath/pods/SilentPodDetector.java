@@ -4,6 +4,7 @@ import io.herald.datapath.kernel.Conntrack;
 import io.herald.datapath.kernel.LeasedTable;
 import io.herald.datapath.kernel.NfTables;
 import io.herald.datapath.kernel.Nft;
+import io.herald.datapath.kernel.script.TableContent;
 import io.herald.datapath.pods.ledger.Destination;
 import io.herald.datapath.pods.script.SampleRules;
 import io.herald.datapath.pods.script.SampleRules.Sample;
@@ -16,6 +17,7 @@ import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.SilentPod;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.runtime.threads.Loop;
 import io.herald.runtime.threads.Progress;
@@ -78,7 +80,8 @@ public final class SilentPodDetector implements AutoCloseable {
    *
    * @param links the interfaces on which external clients reach this node
    */
-  private record Inputs(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {}
+  private record Inputs(
+      AddressMap<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {}
 
   private record PendingSample(Sample sample, long sentAt) {}
 
@@ -102,8 +105,8 @@ public final class SilentPodDetector implements AutoCloseable {
   private final ArrivalReader arrivals = new ArrivalReader();
   private final List<PendingSample> pendingSamples = new ArrayList<>();
   private final SynProbes<Destination> probes;
-  private Inputs applied = new Inputs(List.of(), List.of(), Set.of());
-  private String script = "";
+  private Inputs applied = new Inputs(AddressMap.empty(), List.of(), Set.of());
+  private TableContent content = TableContent.NONE;
   private Set<Sample> seen = Set.of();
   private long syncedAt = System.nanoTime() - IDLE_INTERVAL.toNanos();
   private long sampledAt = System.nanoTime() - IDLE_AFTER.toNanos();
@@ -136,7 +139,7 @@ public final class SilentPodDetector implements AutoCloseable {
     onChange = listener;
   }
 
-  void update(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {
+  void update(AddressMap<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {
     inputs = Optional.of(new Inputs(table, links, deadNodes));
   }
 
@@ -220,20 +223,23 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   private void syncRules(Inputs next, long now) throws IOException, InterruptedException {
-    if (!next.table().equals(applied.table()) || !next.links().equals(applied.links())) {
-      pods.updateTable(skips ? next.table() : List.of());
+    if (!next.table().equals(applied.table())) {
+      pods.updateTable(skips ? next.table() : AddressMap.empty());
       arrivals.updateTable(next.table());
-      script = SampleRules.script(next.table(), next.links());
+    }
+    if (!next.table().keySet().equals(applied.table().keySet())
+        || !next.links().equals(applied.links())) {
+      content = SampleRules.content(next.table().keySet(), next.links());
     }
     applied = next;
     if (now - syncedAt >= IDLE_INTERVAL.toNanos()) {
       syncedAt = now;
-      sampleTable.sync(script, now);
+      sampleTable.sync(content, now);
     }
   }
 
   private List<IpFamily> families() {
-    return script.isEmpty() ? List.of() : List.of(IpFamily.values());
+    return content.isEmpty() ? List.of() : List.of(IpFamily.values());
   }
 
   private void readSamples() throws IOException {

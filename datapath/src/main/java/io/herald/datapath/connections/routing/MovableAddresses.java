@@ -4,6 +4,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
+import io.herald.model.plan.AddressSet;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
@@ -12,11 +13,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -56,27 +57,21 @@ public record MovableAddresses(
    */
   public static MovableAddresses of(
       Plan plan, SpeakerReport own, Collection<SpeakerReport> reports) {
-    Set<IpAddress> addresses = new HashSet<>(plan.assignments().keySet());
+
     // Leave out addresses that are configured on a node's interface. Such an address never moves,
     // and the nftables rules must not interfere with the node's own traffic.
-    reports.stream()
-        .flatMap(report -> report.links().stream())
-        .flatMap(MovableAddresses::addressesOf)
-        .forEach(addresses::remove);
+    AddressSet configured =
+        AddressSet.copyOf(
+            reports.stream()
+                .flatMap(report -> report.links().stream())
+                .flatMap(MovableAddresses::addressesOf)
+                .toList());
+    AddressSet addresses = plan.byAddress().keySet().minus(configured);
     Map<LocalView.LinkFamily, Segment> segments = new HashMap<>();
     for (IpFamily family : IpFamily.values()) {
-      Map<Candidate, IpAddress> announcers = new LinkedHashMap<>();
-      plan.assignments()
-          .forEach(
-              (address, planned) -> {
-                if (address.family() == family && addresses.contains(address)) {
-                  planned
-                      .candidates()
-                      .forEach(candidate -> announcers.putIfAbsent(candidate, address));
-                }
-              });
+      AddressSet ofFamily = addresses.of(family);
       for (Link link : own.links()) {
-        segment(own.node(), link, family, reports, announcers)
+        segment(own.node(), link, family, reports, plan, ofFamily)
             .ifPresent(
                 segment -> segments.put(new LocalView.LinkFamily(link.name(), family), segment));
       }
@@ -89,7 +84,8 @@ public record MovableAddresses(
       Link own,
       IpFamily family,
       Collection<SpeakerReport> reports,
-      Map<Candidate, IpAddress> announcers) {
+      Plan plan,
+      AddressSet addresses) {
     Map<String, Link> links = new HashMap<>(Map.of(self, own));
     List<Ring.Peer> peers = new ArrayList<>();
     Set<String> predecessors = new HashSet<>();
@@ -110,15 +106,18 @@ public record MovableAddresses(
         }
       }
     }
-    return announcers.keySet().stream()
-        .filter(
-            candidate ->
-                links.containsKey(candidate.node())
-                    && candidate.links().includes(links.get(candidate.node()).name()))
-        .findFirst()
-        .map(
-            candidate ->
-                new Segment(announcers.get(candidate), peers, predecessors, oldSpeakers.isEmpty()));
+    Predicate<Candidate> isOnSegment =
+        candidate ->
+            links.containsKey(candidate.node())
+                && candidate.links().includes(links.get(candidate.node()).name());
+    for (IpAddress address : addresses) {
+      for (Candidate candidate : plan.assignments().get(address).candidates()) {
+        if (isOnSegment.test(candidate)) {
+          return Optional.of(new Segment(address, peers, predecessors, oldSpeakers.isEmpty()));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean passesTo(String node, SpeakerReport report, Link link, IpFamily family) {

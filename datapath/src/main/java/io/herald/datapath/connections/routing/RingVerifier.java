@@ -6,7 +6,6 @@ import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides which nodes of a network segment are members of a {@link Ring}, the circle of nodes that
@@ -246,11 +246,10 @@ public final class RingVerifier {
    * Returns the nodes to which the nftables rules pass packets of unknown connections. On a large
    * network segment, the result has separate nodes for each of the given addresses.
    */
-  public Ring ringFor(Collection<Assignment> addresses) {
+  public Ring ringFor(Stream<Assignment> addresses) {
     return hasAddressRings()
         ? ring()
-            .dividedAmong(
-                addresses.stream().filter(planned -> planned.address().family() == path.family()))
+            .dividedAmong(addresses.filter(planned -> planned.address().family() == path.family()))
         : ring();
   }
 

@@ -7,10 +7,12 @@ import io.herald.datapath.connections.routing.RuleLayout;
 import io.herald.datapath.connections.routing.Target;
 import io.herald.datapath.kernel.host.Device;
 import io.herald.datapath.kernel.script.NftNames;
+import io.herald.datapath.kernel.script.SetChange;
 import io.herald.datapath.kernel.script.Template;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
+import io.herald.model.plan.AddressSet;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
 import io.herald.model.spread.SpreadAddress;
@@ -18,7 +20,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,7 +55,14 @@ public final class Ruleset {
    */
   static final int MAX_BATCH = 50;
 
+  /**
+   * The maximum number of layer 2 addresses that one transaction changes. Such an address is one
+   * set element, while a spread address has one for each of its hash buckets.
+   */
+  private static final int MAX_MOVABLE = MAX_BATCH * SpreadAddress.BUCKETS;
+
   private static final String NETDEV = "netdev";
+  private static final String ORDINARY = "ordinary";
 
   private record LoadedAddress(SpreadAddress entry, String link, List<BucketRoute> routes) {}
 
@@ -98,7 +106,7 @@ public final class Ruleset {
   private final BitSet numbers = new BitSet();
   private Set<MacAddress> nodes = Set.of();
   private Map<Target.Peer, IpAddress> peers = Map.of();
-  private final Set<IpAddress> movableAddresses = new HashSet<>();
+  private AddressSet movableAddresses = AddressSet.EMPTY;
   private final Map<LocalView.LinkFamily, Map<IpAddress, Ring.OfAddress>> addressRings =
       new HashMap<>();
   private String ringChains = "";
@@ -247,7 +255,7 @@ public final class Ruleset {
     nodes = target.nodes();
     loadPeers(elements, target.peers());
     script += loadRings(elements, target.rings());
-    loadMovableAddresses(elements, target.movableAddresses());
+    loadMovableAddresses(elements, target);
     // Add a batch of spread addresses only if no other set element changes in this transaction.
     // Those other changes can be urgent, such as skipping a dead node, and a batch would slow them
     // down.
@@ -335,24 +343,59 @@ public final class Ruleset {
 
   /**
    * Adds the changes to the nftables set {@code ordinary}, which lists the layer 2 addresses whose
-   * connections survive a move. Such an address is one set element, while a spread address has one
-   * for each of its hash buckets. One call therefore changes up to {@link #MAX_BATCH} times {@link
-   * SpreadAddress#BUCKETS} addresses.
+   * connections survive a move. One call changes up to {@link #MAX_MOVABLE} addresses.
    */
-  private void loadMovableAddresses(Elements elements, Set<IpAddress> wanted) {
-    List<IpAddress> changed =
-        Stream.concat(movableAddresses.stream(), wanted.stream())
-            .filter(address -> movableAddresses.contains(address) != wanted.contains(address))
-            .filter(address -> layout().families().contains(address.family()))
-            .limit((long) MAX_BATCH * SpreadAddress.BUCKETS)
-            .toList();
-    for (IpAddress address : changed) {
-      boolean added = movableAddresses.add(address);
-      if (!added) {
-        movableAddresses.remove(address);
-      }
+  private void loadMovableAddresses(Elements elements, Target target) {
+    AddressSet wanted = movableAddresses(target);
+    AddressSet deleted = movableAddresses.minus(wanted).limit(MAX_MOVABLE);
+    AddressSet added = wanted.minus(movableAddresses).limit(MAX_MOVABLE - deleted.size());
+    for (IpAddress address : deleted.plus(added)) {
+      boolean present = deleted.contains(address);
       elements.changeMember(
-          NftNames.tableFamily(address.family()), "ordinary", address, !added, added);
+          NftNames.tableFamily(address.family()), ORDINARY, address, present, !present);
+    }
+    movableAddresses =
+        deleted.size() + added.size() < MAX_MOVABLE
+            ? wanted
+            : movableAddresses.minus(deleted).plus(added);
+  }
+
+  /** Returns the target's layer 2 addresses of the IP families that have a table. */
+  private AddressSet movableAddresses(Target target) {
+    AddressSet all = AddressSet.copyOf(target.movableAddresses());
+    for (IpFamily family : IpFamily.values()) {
+      if (!layout().families().contains(family)) {
+        all = all.minus(all.of(family));
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Offers the changes of the layer 2 addresses to a function that applies them without a script,
+   * and records them if it returns true. They are offered only if the rings stay the same, because
+   * an address must get its ring in the same transaction.
+   */
+  public void offerAddresses(Target target, Predicate<List<SetChange>> kernel) {
+    Target last = lastTarget.orElse(target);
+    if (stage != Stage.COMPLETE
+        || last.movableAddresses().equals(target.movableAddresses())
+        || !last.rings().equals(target.rings())) {
+      return;
+    }
+    AddressSet wanted = movableAddresses(target);
+    List<SetChange> changes =
+        layout().families().stream()
+            .map(
+                family ->
+                    SetChange.between(
+                        NftNames.tableFamily(family) + " " + table,
+                        ORDINARY,
+                        movableAddresses.of(family),
+                        wanted.of(family)))
+            .toList();
+    if (kernel.test(changes)) {
+      movableAddresses = wanted;
     }
   }
 

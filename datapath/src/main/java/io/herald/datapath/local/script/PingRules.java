@@ -6,11 +6,17 @@ import static io.herald.datapath.kernel.script.Template.key;
 
 import io.herald.datapath.connections.script.SearchRules;
 import io.herald.datapath.kernel.host.Device;
+import io.herald.datapath.kernel.script.NftNames;
+import io.herald.datapath.kernel.script.TableContent;
 import io.herald.datapath.kernel.script.Template;
 import io.herald.model.net.IpFamily;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.AddressMap;
+import io.herald.model.plan.AddressSet;
 import java.util.Collection;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Generates the nftables rules that make announced addresses answer ping. They redirect an echo
@@ -57,37 +63,33 @@ public final class PingRules {
   private PingRules() {}
 
   /**
-   * Returns the sets and chains of the nftables table for ping, or an empty string if no address
-   * answers ping.
+   * Returns the content of the nftables table for ping, which is empty if no address answers ping.
    */
-  public static String script(List<NodeRulesAddress> table, Collection<Device> devices) {
+  public static TableContent content(
+      AddressMap<NodeRulesAddress> table, Collection<Device> devices) {
+    AddressSet pinged = table.addressesWhere(entry -> !entry.pingSources().isEmpty());
+    AddressSet open = table.addressesWhere(PingRules::isOpen);
+    Map<String, AddressSet> addresses = new HashMap<>();
     StringBuilder sets = new StringBuilder();
     StringBuilder answer = new StringBuilder();
     // Accept translated and answered connections in the first rule, so that nearly all forwarded
     // packets skip the set lookups.
     StringBuilder closed = new StringBuilder("ct status dnat,seen-reply accept\n");
     for (IpFamily family : IpFamily.values()) {
-      List<NodeRulesAddress> all =
-          table.stream()
-              .filter(entry -> entry.address().family() == family && !entry.pingSources().isEmpty())
-              .toList();
+      AddressSet all = pinged.of(family);
       if (all.isEmpty()) {
         continue;
       }
       Template template = Template.of(TABLE, family);
-      sets.append(
-          template.expand(
-              SETS
-                  + elements("$table addresses$v", all.stream().map(NodeRulesAddress::address))
-                  + elements(
-                      "$table open$v",
-                      all.stream().filter(PingRules::isOpen).map(NodeRulesAddress::address))));
+      sets.append(template.expand(SETS));
+      addresses.put(NftNames.set("addresses", family), all);
+      addresses.put(NftNames.set("open", family), open.of(family));
       answer.append(template.expand(redirect("$ip daddr @open$v")));
       String sources =
           elements(
               "$table sources$v",
-              all.stream()
-                  .filter(entry -> !isOpen(entry))
+              all.minus(open).stream()
+                  .map(table::get)
                   .flatMap(
                       entry ->
                           entry.pingSources().stream()
@@ -99,14 +101,36 @@ public final class PingRules {
       closed.append(template.expand(CLOSED));
     }
     return sets.isEmpty()
-        ? ""
-        : "add set "
-            + TABLE
-            + " own { type ether_addr; }\n"
-            + elements(TABLE + " own", devices.stream().map(Device::mac))
-            + sets
-            + Template.natChain(TABLE + " answer", "prerouting priority -110", answer.toString())
-            + chain(TABLE + " closed", Template.AFTER_FILTERS, closed.toString());
+        ? TableContent.NONE
+        : new TableContent(
+            "add set "
+                + TABLE
+                + " own { type ether_addr; }\n"
+                + elements(TABLE + " own", devices.stream().map(Device::mac))
+                + sets
+                + Template.natChain(
+                    TABLE + " answer", "prerouting priority -110", answer.toString())
+                + chain(TABLE + " closed", Template.AFTER_FILTERS, closed.toString()),
+            addresses);
+  }
+
+  /** Returns the number of addresses that answer ping with this {@link #content}. */
+  public static int count(TableContent content) {
+    return Stream.of(IpFamily.values())
+        .mapToInt(
+            family ->
+                content
+                    .sets()
+                    .getOrDefault(NftNames.set("addresses", family), AddressSet.EMPTY)
+                    .size())
+        .sum();
+  }
+
+  /** Returns whether a change of the allocator's table can change the {@link #content}. */
+  public static boolean isAffectedBy(AddressMap.Change<NodeRulesAddress> change) {
+    return change.before() == null
+        || change.after() == null
+        || !change.before().pingSources().equals(change.after().pingSources());
   }
 
   private static String redirect(String match) {
@@ -114,6 +138,6 @@ public final class PingRules {
   }
 
   private static boolean isOpen(NodeRulesAddress entry) {
-    return entry.pingSources().get(0).prefixLength() == 0;
+    return !entry.pingSources().isEmpty() && entry.pingSources().get(0).prefixLength() == 0;
   }
 }

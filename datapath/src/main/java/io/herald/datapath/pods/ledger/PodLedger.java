@@ -14,6 +14,7 @@ import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.noderules.NodeRulesAddress.Port;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
 import java.time.Duration;
@@ -83,8 +84,7 @@ public final class PodLedger {
   private final NodeOutages outages;
   private final SweepSchedule schedule;
   private final Map<IpAddress, Map<IpAddress, PodRecord>> records = new HashMap<>();
-  private List<NodeRulesAddress> table = List.of();
-  private Map<IpAddress, NodeRulesAddress> entries = Map.of();
+  private AddressMap<NodeRulesAddress> entries = AddressMap.empty();
   private Map<String, Long> boots = Map.of();
 
   /**
@@ -112,7 +112,7 @@ public final class PodLedger {
    * @param nextBoots identifies the present boot of each node's kernel, with 0 if it is unknown
    */
   public void update(
-      List<NodeRulesAddress> next,
+      AddressMap<NodeRulesAddress> next,
       Map<String, Long> declaredDeadAt,
       NodeView nodes,
       Map<String, Long> nextBoots,
@@ -121,12 +121,10 @@ public final class PodLedger {
     // When the table stops being empty, treat this node as if it had been silent. Its pods are
     // then swept as soon as they leave, because the table may still list those from before a
     // reboot.
-    if (table.isEmpty() && !next.isEmpty()) {
+    if (entries.isEmpty() && !next.isEmpty()) {
       interrupted.add(self);
     }
-    if (!next.equals(table)) {
-      recordTable(next, now);
-    }
+    recordTable(next, now);
     if (!interrupted.isEmpty()) {
       recordInterruption(interrupted, now);
     }
@@ -137,24 +135,20 @@ public final class PodLedger {
     dropOldRecords(now);
   }
 
-  private void recordTable(List<NodeRulesAddress> next, long now) {
-    Map<IpAddress, NodeRulesAddress> former = new HashMap<>(entries);
-    table = next;
-    entries = new HashMap<>();
-    for (NodeRulesAddress entry : next) {
-      entries.put(entry.address(), entry);
-      NodeRulesAddress before = former.remove(entry.address());
-      if (before == null) {
+  private void recordTable(AddressMap<NodeRulesAddress> next, long now) {
+    List<AddressMap.Change<NodeRulesAddress>> changes = next.changesSince(entries);
+    entries = next;
+    for (AddressMap.Change<NodeRulesAddress> change : changes) {
+      NodeRulesAddress before = change.before();
+      NodeRulesAddress after = change.after();
+      if (before == null || after == null) {
         schedule.recordChangedAddresses(now);
       }
-      if (!entry.equals(before)) {
-        recordEntry(before == null ? withoutPods(entry) : before, entry, now);
-      }
+      recordEntry(
+          before == null ? withoutPods(after) : before,
+          after == null ? withoutPods(before) : after,
+          now);
     }
-    if (!former.isEmpty()) {
-      schedule.recordChangedAddresses(now);
-    }
-    former.values().forEach(before -> recordEntry(before, withoutPods(before), now));
   }
 
   /** Returns the entry that stands for an address while the table does not have it. */
@@ -241,7 +235,7 @@ public final class PodLedger {
   }
 
   private void recordInterruption(Set<String> nodes, long now) {
-    table.forEach(entry -> addRecords(entry, pod -> nodes.contains(pod.node()), now));
+    entries.values().forEach(entry -> addRecords(entry, pod -> nodes.contains(pod.node()), now));
     allRecords().filter(pod -> nodes.contains(pod.node)).forEach(pod -> pod.interrupted = true);
   }
 
@@ -507,17 +501,19 @@ public final class PodLedger {
    * @param targets the pods of a targeted sweep, or an empty set for a full one
    */
   public Sweep newSweep(Set<IpAddress> targets, PodDecisions decisions, long now) {
-    Map<IpAddress, Set<IpAddress>> listed = new HashMap<>();
+    AddressMap<NodeRulesAddress> current = entries;
     // An address that the table has dropped has no pods, but may still have connections.
+    Map<IpAddress, Optional<Set<IpAddress>>> listed = new HashMap<>();
     records.keySet().stream()
-        .filter(address -> !entries.containsKey(address))
-        .forEach(address -> listed.put(address, Set.of()));
-    table.forEach(entry -> entry.allPods().ifPresent(pods -> listed.put(entry.address(), pods)));
-    Map<IpAddress, NodeRulesAddress> current = entries;
+        .filter(address -> !current.containsKey(address))
+        .forEach(address -> listed.put(address, Optional.of(Set.of())));
     return new Sweep(
         targets,
         decisions.deletions(),
-        listed,
+        address ->
+            current.containsKey(address)
+                ? listed.computeIfAbsent(address, unused -> current.get(address).allPods())
+                : listed.getOrDefault(address, Optional.empty()),
         (address, pod) -> current.containsKey(address) && mayHaveEnded(current.get(address), pod),
         now);
   }

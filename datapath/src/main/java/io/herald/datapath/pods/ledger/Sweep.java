@@ -9,9 +9,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +45,7 @@ public final class Sweep {
   private final Set<IpAddress> targets;
   private final long startedAt;
   private final Map<PodPort, Evidence> deletions = new HashMap<>();
-  private final Map<IpAddress, Set<IpAddress>> listedPods;
+  private final Function<IpAddress, Optional<Set<IpAddress>>> listedPods;
   private final BiPredicate<IpAddress, IpAddress> mayHaveEnded;
   private final Map<ServicePod, Sample> found = new HashMap<>();
   private final Set<IpAddress> addressesInUse = new HashSet<>();
@@ -57,14 +59,14 @@ public final class Sweep {
    * @param targets the pods of a targeted sweep, or an empty set for a full one
    * @param deletions are applied only to the targets. A full sweep can take so long that the
    *     evidence would be outdated
-   * @param listedPods the pods of each address for which the table lists them all
+   * @param listedPods returns the pods of an address, if the table lists them all
    * @param mayHaveEnded takes an address and a listed pod, and returns whether the pod may have
    *     ended
    */
   Sweep(
       Set<IpAddress> targets,
       Set<Deletion> deletions,
-      Map<IpAddress, Set<IpAddress>> listedPods,
+      Function<IpAddress, Optional<Set<IpAddress>>> listedPods,
       BiPredicate<IpAddress, IpAddress> mayHaveEnded,
       long now) {
     this.targets = targets;
@@ -91,7 +93,7 @@ public final class Sweep {
     if ((!flow.isTcp() && !flow.isUdp()) || !covers(flow.pod())) {
       return false;
     }
-    Set<IpAddress> listed = listedPods.get(flow.destination());
+    Set<IpAddress> listed = listedPods.apply(flow.destination()).orElse(null);
     boolean unlisted = flow.isTcp() && listed != null && !listed.contains(flow.pod());
     Evidence evidence = evidenceAgainst(flow);
     if (evidence != null && flow.isWorking()) {

@@ -59,7 +59,7 @@ public final class SweepSchedule {
   private OptionalLong unsampledAt = OptionalLong.empty();
 
   /**
-   * Records that an address has been added or removed. That replaces the rules that record SYNs,
+   * Records that an address has been added or removed. That can replace the rules that record SYNs,
    * which loses the latest ones, so every address counts as used until a full sweep has looked.
    */
   void recordChangedAddresses(long now) {

@@ -3,14 +3,17 @@ package io.herald.datapath.pods.script;
 import static io.herald.datapath.kernel.script.Template.elements;
 
 import io.herald.datapath.kernel.script.NftNames;
+import io.herald.datapath.kernel.script.TableContent;
 import io.herald.datapath.kernel.script.Template;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.TcpConnection;
-import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.AddressSet;
 import io.herald.model.plan.ProbeTarget;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -80,14 +83,14 @@ public final class SampleRules {
   private SampleRules() {}
 
   /**
-   * Returns the sets and chains of the nftables table that records clients' SYNs, or an empty
-   * string if none is needed.
+   * Returns the content of the nftables table that records clients' SYNs, which is empty if none is
+   * needed.
    *
    * @param links the interfaces on which external clients reach this node
    */
-  public static String script(List<NodeRulesAddress> table, List<Link> links) {
-    if (table.isEmpty() || links.isEmpty()) {
-      return "";
+  public static TableContent content(AddressSet addresses, List<Link> links) {
+    if (addresses.isEmpty() || links.isEmpty()) {
+      return TableContent.NONE;
     }
     String indexes =
         links.stream()
@@ -97,27 +100,26 @@ public final class SampleRules {
         SAMPLE.formatted(indexes, ProbeTarget.FIRST_SOURCE_PORT, ProbeTarget.LAST_SOURCE_PORT);
     String arrival =
         ARRIVAL.formatted(indexes, ProbeTarget.FIRST_SOURCE_PORT, ProbeTarget.LAST_SOURCE_PORT);
+    Map<String, AddressSet> elements = new HashMap<>();
     StringBuilder arrivals = new StringBuilder();
     StringBuilder sets = new StringBuilder();
     StringBuilder rules = new StringBuilder();
     for (IpFamily family : IpFamily.values()) {
-      String addresses =
-          elements(
-              "$table addresses$v",
-              table.stream()
-                  .map(NodeRulesAddress::address)
-                  .filter(address -> address.family() == family));
-      if (!addresses.isEmpty()) {
+      AddressSet ofFamily = addresses.of(family);
+      if (!ofFamily.isEmpty()) {
+        elements.put(NftNames.set("addresses", family), ofFamily);
         Template template = Template.of(TABLE, family);
-        sets.append(template.expand(SETS + addresses));
+        sets.append(template.expand(SETS));
         rules.append(template.expand(rule));
         arrivals.append(template.expand(arrival));
       }
     }
     // Record arrivals before the chains that translate a packet, because those end the NAT hook.
-    return sets
-        + Template.natChain(TABLE + " arrival", "prerouting priority -120", arrivals.toString())
-        + Template.natChain(TABLE + " sample", "postrouting priority 90", rules.toString());
+    return new TableContent(
+        sets
+            + Template.natChain(TABLE + " arrival", "prerouting priority -120", arrivals.toString())
+            + Template.natChain(TABLE + " sample", "postrouting priority 90", rules.toString()),
+        elements);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.herald.datapath.pods.silence;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.ProbeTarget;
 import java.time.Duration;
 import java.util.Comparator;
@@ -43,11 +44,10 @@ public final class FailingPorts {
   private final Map<Port, Misses> misses =
       new TreeMap<>(Comparator.comparing(Port::address).thenComparingInt(Port::number));
   private final Map<Port, Long> recoveredAt = new HashMap<>();
-  private final Map<IpAddress, List<Integer>> sampledPorts = new HashMap<>();
+  private AddressMap<NodeRulesAddress> table = AddressMap.empty();
 
-  public void updateTable(List<NodeRulesAddress> table) {
-    sampledPorts.clear();
-    table.forEach(entry -> sampledPorts.put(entry.address(), entry.sampledPorts()));
+  public void updateTable(AddressMap<NodeRulesAddress> next) {
+    table = next;
   }
 
   /** Returns whether a SYN goes to a port that should answer, and that can be probed. */
@@ -56,7 +56,8 @@ public final class FailingPorts {
   }
 
   private boolean covers(Port port) {
-    return sampledPorts.getOrDefault(port.address(), List.of()).contains(port.number());
+    NodeRulesAddress entry = table.get(port.address());
+    return entry != null && entry.sampledPorts().contains(port.number());
   }
 
   /**

@@ -6,6 +6,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.noderules.SilentPod;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.spread.Ports;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,7 +151,7 @@ public final class SilentPods {
 
   private final String node;
   private final Map<Key, ExaminedPort> examined = new LinkedHashMap<>();
-  private Map<Key, NodeRulesAddress.Port> ports = Map.of();
+  private AddressMap<NodeRulesAddress> table = AddressMap.empty();
 
   /**
    * Creates an instance.
@@ -166,17 +167,23 @@ public final class SilentPods {
    * Replaces the Service ports and their pods. Only TCP ports with several pods are examined, and
    * only if those may be probed.
    */
-  public void updateTable(List<NodeRulesAddress> table) {
-    ports = new HashMap<>();
-    for (NodeRulesAddress entry : table) {
-      for (NodeRulesAddress.Port port : entry.ports()) {
-        if (entry.probed() && Ports.TCP.equals(port.port().protocol()) && port.pods().size() > 1) {
-          ports.put(new Key(entry.address(), port.port().port()), port);
-        }
-      }
-    }
-    examined.keySet().retainAll(ports.keySet());
-    examined.forEach((key, port) -> port.setPods(ports.get(key)));
+  public void updateTable(AddressMap<NodeRulesAddress> next) {
+    table = next;
+    examined.keySet().removeIf(key -> port(key).isEmpty());
+    examined.forEach((key, port) -> port.setPods(port(key).orElseThrow()));
+  }
+
+  /** Returns a Service port from the table, if it may be examined. */
+  private Optional<NodeRulesAddress.Port> port(Key key) {
+    return Stream.ofNullable(table.get(key.address()))
+        .filter(NodeRulesAddress::probed)
+        .flatMap(entry -> entry.ports().stream())
+        .filter(
+            port ->
+                port.port().port() == key.port()
+                    && Ports.TCP.equals(port.port().protocol())
+                    && port.pods().size() > 1)
+        .reduce((first, last) -> last);
   }
 
   /**
@@ -184,9 +191,9 @@ public final class SilentPods {
    */
   public void suspect(Destination destination, long now) {
     Key key = Key.of(destination);
-    if (ports.containsKey(key) && (!isFull() || examined.containsKey(key))) {
-      examined.computeIfAbsent(key, unused -> new ExaminedPort(key, ports.get(key), now))
-              .suspectedAt =
+    Optional<NodeRulesAddress.Port> port = port(key);
+    if (port.isPresent() && (!isFull() || examined.containsKey(key))) {
+      examined.computeIfAbsent(key, unused -> new ExaminedPort(key, port.get(), now)).suspectedAt =
           now;
       history(destination).ifPresent(PodHistory::suspect);
     }

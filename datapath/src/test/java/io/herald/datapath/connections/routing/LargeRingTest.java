@@ -93,7 +93,7 @@ class LargeRingTest {
         new Assignment(
             ADDRESS, new TreeSet<>(), candidates, 1, false, List.of(), List.of("12", "20"));
 
-    Ring ring = verifier(nodes, supported).ringFor(List.of(planned));
+    Ring ring = verifier(nodes, supported).ringFor(Stream.of(planned));
 
     assertThat(ring.members()).hasSize(own ? 0 : nodes - 1);
     assertThat(ring.byAddress())

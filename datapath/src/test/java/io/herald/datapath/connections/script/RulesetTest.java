@@ -11,18 +11,25 @@ import io.herald.datapath.connections.routing.PathProbePlan;
 import io.herald.datapath.connections.routing.RuleLayout;
 import io.herald.datapath.connections.routing.Target;
 import io.herald.datapath.kernel.host.HostState;
+import io.herald.datapath.kernel.script.SetChange;
+import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.AddressSet;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts as text. DataPathIT in the lab runs them in a kernel. */
 class RulesetTest {
@@ -173,5 +180,61 @@ class RulesetTest {
         .singleElement()
         .asString()
         .startsWith("delete element ip herald-spread-2 incomplete");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void changedLayer2Addresses_needAScriptOnlyIfTheKernelRefusesThem(boolean accepts) {
+    IpAddress first = IpAddress.parse("10.8.0.1");
+    IpAddress second = first.next();
+    Target before = withAddresses(Set.of(first));
+    Target after = withAddresses(Set.of(second, IpAddress.parse("fd00::1")));
+    Ruleset loaded = new Ruleset(before.layout(), Set.of());
+    List<SetChange> offered = new ArrayList<>();
+    Stream.generate(() -> loaded.advanceToward(before))
+        .takeWhile(Optional::isPresent)
+        .forEach(script -> {});
+
+    loaded.offerAddresses(after, changes -> offered.addAll(changes) && accepts);
+
+    assertThat(offered)
+        .containsExactly(
+            new SetChange(
+                "ip herald-spread-1",
+                "ordinary",
+                AddressSet.copyOf(Set.of(first)),
+                AddressSet.copyOf(Set.of(second))));
+    assertThat(loaded.advanceToward(after).orElse(""))
+        .isEqualTo(
+            accepts
+                ? ""
+                : """
+        delete element ip herald-spread-1 ordinary { 10.8.0.1 }
+        add element ip herald-spread-1 ordinary { 10.8.0.2 }
+        """);
+    assertThat(loaded.advanceToward(after)).isEmpty();
+  }
+
+  @Test
+  void manyLayer2Addresses_areLoadedInSeveralTransactions() {
+    Set<IpAddress> all =
+        Stream.iterate(IpAddress.parse("10.8.0.1"), IpAddress::next)
+            .limit(7000)
+            .collect(Collectors.toSet());
+    Target target = withAddresses(all);
+    Ruleset loaded = new Ruleset(target.layout(), Set.of());
+
+    assertThat(
+            Stream.generate(() -> loaded.advanceToward(target))
+                .takeWhile(Optional::isPresent)
+                .flatMap(script -> script.orElseThrow().lines())
+                .filter(line -> line.startsWith("add element ip herald-spread-1 ordinary"))
+                .map(line -> line.split(",", -1).length))
+        .containsExactly(6400, 600);
+  }
+
+  private Target withAddresses(Set<IpAddress> movable) {
+    return Target.of(
+        table, movable, Map.of(), reports, view, HostState.PLAIN, RuleLayout.Netfilter.DEFAULT);
   }
 }

@@ -12,6 +12,7 @@ import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
 import java.time.Duration;
@@ -159,7 +160,12 @@ final class LedgerScenario {
             nodes("awaited"));
     Map<String, Long> reported = new HashMap<>(boots);
     nodes("old").forEach(node -> reported.put(node, 0L));
-    ledger.update(table(), Map.copyOf(deadSince), view, reported, now);
+    ledger.update(
+        AddressMap.of(table(), NodeRulesAddress::address),
+        Map.copyOf(deadSince),
+        view,
+        reported,
+        now);
     decisions =
         ledger.decide(
             pods("unresponsive").stream()

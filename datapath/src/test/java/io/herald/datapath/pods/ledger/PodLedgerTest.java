@@ -8,6 +8,7 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.OtherPods;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.AddressMap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -262,7 +263,12 @@ class PodLedgerTest {
             true,
             List.of());
     Sweep full = ledger.newSweep(Set.of(), PodDecisions.empty(), 0);
-    ledger.update(List.of(entry), Map.of(), NodeView.EMPTY, Map.of(), 1);
+    ledger.update(
+        AddressMap.of(List.of(entry), NodeRulesAddress::address),
+        Map.of(),
+        NodeView.EMPTY,
+        Map.of(),
+        1);
     Sweep targeted = ledger.newSweep(Set.of(pod), PodDecisions.empty(), 2);
     targeted.visit(LedgerScenario.flow(Flow.TCP, 1, pod, true, Flow.TcpState.IDLE));
 
@@ -274,8 +280,9 @@ class PodLedgerTest {
 
   @Test
   void sweep_keepsABoundedSample_thatHasConnectionsInEveryState() {
-    var listed = Map.of(LedgerScenario.ADDRESS, Set.<IpAddress>of());
-    var sweep = new Sweep(Set.of(), Set.of(), listed, (address, pod) -> false, 0);
+
+    var sweep =
+        new Sweep(Set.of(), Set.of(), address -> Optional.of(Set.of()), (address, pod) -> false, 0);
     var first = new IpAddress(IpFamily.IPV4, 0, 0);
 
     for (int i = 0; i < 200_000; i++) {

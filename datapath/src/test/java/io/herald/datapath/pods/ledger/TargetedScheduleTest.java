@@ -8,7 +8,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +35,13 @@ class TargetedScheduleTest {
     var deletions = Set.of(new Deletion(pod, new ServicePort(Ports.TCP, 80), evidence));
     var schedule = new TargetedSchedule();
     assertThat(schedule.dueIn(deletions, 0)).isZero();
-    var sweep = new Sweep(schedule.start(deletions, 0), deletions, Map.of(), (a, b) -> false, 0);
+    var sweep =
+        new Sweep(
+            schedule.start(deletions, 0),
+            deletions,
+            address -> Optional.empty(),
+            (a, b) -> false,
+            0);
     long end = Duration.ofMillis(took).toNanos();
 
     sweep.visit(LedgerScenario.flow(Flow.TCP, 1, POD, true, entry));

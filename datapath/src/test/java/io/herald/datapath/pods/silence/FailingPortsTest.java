@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.ProbeTarget;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,13 +45,14 @@ class FailingPortsTest {
   void port(String name, String story, boolean fails) {
     var entry = new NodeRulesAddress(ADDRESS, false, List.of(), List.of(), Optional.empty());
     FailingPorts ports = new FailingPorts();
-    ports.updateTable(List.of(entry.withSampledPorts(List.of(80))));
+    ports.updateTable(
+        AddressMap.of(List.of(entry.withSampledPorts(List.of(80))), NodeRulesAddress::address));
     List<ProbeTarget> failing = List.of();
     long now = 0;
     for (String word : story.split(" ", -1)) {
       List<TcpConnection> syns = new ArrayList<>();
       if (word.equals("unready")) {
-        ports.updateTable(List.of(entry));
+        ports.updateTable(AddressMap.of(List.of(entry), NodeRulesAddress::address));
       } else if (word.matches("\\d+")) {
         now += Duration.ofSeconds(Long.parseLong(word)).toNanos();
       } else {

@@ -9,6 +9,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.noderules.SilentPod;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.state.NodeProblems;
 import java.time.Duration;
@@ -68,7 +69,7 @@ class SilentPodsTest {
         all.add(new Destination(address, 80, pod.address()));
       }
     }
-    pods.updateTable(table);
+    pods.updateTable(AddressMap.of(table, NodeRulesAddress::address));
   }
 
   private Set<Destination> run(double seconds) {
