@@ -104,7 +104,9 @@ class SituationTrackerTest {
 
     tracker.applyPlan(plan(2, 4, "a", "b", "c"));
 
-    assertThat(tracker.situation(other)).usingRecursiveComparison().isEqualTo(tracker.situation(other.next()));
+    assertThat(tracker.situation(other))
+        .usingRecursiveComparison()
+        .isEqualTo(tracker.situation(other.next()));
     assertThat(tracker.mayBeWithLaterOwner(VIP)).isTrue();
   }
 

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -147,13 +146,6 @@ public final class AddressMap<V> extends AbstractMap<IpAddress, V>
   @Override
   public List<V> values() {
     return Collections.unmodifiableList(values);
-  }
-
-  @Override
-  public void forEach(BiConsumer<? super IpAddress, ? super V> action) {
-    for (int i = 0; i < size(); i++) {
-      action.accept(keys.get(i), values.get(i));
-    }
   }
 
   @Override

@@ -101,13 +101,12 @@ public record MultipartPlan(Head head, List<Part> parts, AddressMap<Assignment> 
         () -> touched.set(0, count));
     List<List<Assignment>> split =
         IntStream.range(0, count).<List<Assignment>>mapToObj(i -> new ArrayList<>()).toList();
-    source.forEach(
-        (address, assignment) -> {
-          int index = partOf(address, count);
-          if (touched.get(index)) {
-            split.get(index).add(assignment);
-          }
-        });
+    for (Assignment assignment : source.values()) {
+      int index = partOf(assignment.address(), count);
+      if (touched.get(index)) {
+        split.get(index).add(assignment);
+      }
+    }
     List<Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Part next = new Part(plan.version(), count, withTruncatedNames(split.get(i)));
