@@ -70,3 +70,8 @@ rules:
     resources: [secrets]
     resourceNames: [herald-speakers, herald-token]
     verbs: [get, update]
+  # The allocator keeps the addresses of deleted Services, and each address's last moves, in this Secret.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [herald-addresses]
+    verbs: [get, update]

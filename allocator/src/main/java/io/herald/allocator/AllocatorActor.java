@@ -175,6 +175,7 @@ final class AllocatorActor {
   private final SingleValue.Writer<NodeList> nodeList;
   private final LastDecision lastDecision = new LastDecision();
   private final AllocatorReporter reporter;
+  private final AddressBookKeeper addressBook;
 
   /** The planner, which is empty until the plan of the previous allocator has been read. */
   private Optional<Planner> planner = Optional.empty();
@@ -234,6 +235,8 @@ final class AllocatorActor {
             plan -> planPublisher.tell(new ValuePublisher.Publish<>(plan)),
             claims,
             check);
+    addressBook =
+        new AddressBookKeeper(api, self::tell, reconciler.claimBook(), reconciler.moves());
     reporter = new AllocatorReporter(settings, api, inputs, lastDecision);
     probes = new QuarantineProbes(quarantine, cluster.selfMember().address(), self);
     lastValidConfiguration = new ConfigurationReplica(system);
@@ -244,6 +247,7 @@ final class AllocatorActor {
     NodeFeed.of(context.getSystem())
         .subscribe(context.messageAdapter(NodeView.class, NodeHealthChanged::new));
     updateLeaseListing();
+    addressBook.read();
     tellReceptionist(Receptionist.register(AllocatorRelay.ACTING, context.getSelf()));
     tellReceptionist(
         Receptionist.subscribe(ProbeRequest.PROBERS, context.spawn(relayProbers(), "probers")));
@@ -256,6 +260,7 @@ final class AllocatorActor {
         .onMessageEquals(CheckLease.NOW, this::onCheckLease)
         .onMessage(SnapshotWatch.Changed.class, this::onClusterChanged)
         .onMessage(SnapshotWatch.Reachable.class, this::onApiReachable)
+        .onMessage(AddressBookKeeper.Read.class, this::onAddressBookRead)
         .onMessage(PlanReceived.class, this::onPlanReceived)
         .onMessage(SpeakersChanged.class, this::onSpeakersChanged)
         .onMessage(NodeHealthChanged.class, this::onNodeHealthChanged)
@@ -278,6 +283,7 @@ final class AllocatorActor {
 
   private Behavior<AllocatorCommand> onCheckLease() {
     watch.restartIfAcquired();
+    addressBook.read();
     updateLeaseListing();
     return Behaviors.same();
   }
@@ -299,6 +305,12 @@ final class AllocatorActor {
       }
       schedule.request();
     }
+    return Behaviors.same();
+  }
+
+  private Behavior<AllocatorCommand> onAddressBookRead(AddressBookKeeper.Read read) {
+    addressBook.onRead(read);
+    schedule.request();
     return Behaviors.same();
   }
 
@@ -480,7 +492,7 @@ final class AllocatorActor {
    * and publishes what has changed.
    */
   private void runPass() {
-    boolean holdsLease = watch.mayAllocate();
+    boolean holdsLease = watch.mayAllocate() && addressBook.isAnswered();
     AllocatorState state = state(holdsLease);
     pausePoolDemand();
     switch (state) {
@@ -510,14 +522,15 @@ final class AllocatorActor {
     // invalid configuration may be what keeps the allocator from starting.
     if (holdsLease) {
       publishConfigurationAndNodes();
+      addressBook.store();
     }
   }
 
   /**
    * Returns the allocator's current state, which decides how much an allocation pass does.
    *
-   * @param holdsLease whether this actor holds the Lease, and has read the Services since it
-   *     acquired the Lease
+   * @param holdsLease whether this actor holds the Lease, and has read the Services and the address
+   *     book since it acquired the Lease
    */
   private AllocatorState state(boolean holdsLease) {
     if (!hasReadClusterAndPlan() || !inputs.isConfigured()) {
@@ -681,6 +694,7 @@ final class AllocatorActor {
   /** Publishes the allocator's state for the metrics and {@code /state}, if it has changed. */
   private void publishStatus() {
     lastDecision.recordPass(outcome.details());
+    lastDecision.recordMoves(reconciler.moves().history());
     AllocatorStatus next =
         new AllocatorStatus(
             true,
@@ -695,7 +709,7 @@ final class AllocatorActor {
             outcome.unannounced(),
             inputs.snapshot().map(this::poolUsage).orElse(List.of()),
             quarantine.addresses(),
-            reconciler.moves(),
+            reconciler.moves().last(),
             planMessageShare,
             reconciler.differences(),
             lastDecision);
@@ -742,6 +756,7 @@ final class AllocatorActor {
   private void runPeriodicPass() {
     Optional<ClusterSnapshot> snapshot = inputs.snapshot();
     snapshot.ifPresent(read -> speakerWatch.tell(new SpeakerWatch.Nodes(read.nodes().keySet())));
+    addressBook.read();
     runPass();
     if (watch.mayAllocate() && snapshot.isPresent()) {
       // Report a missing configuration on the Services only in a periodic pass, because users often

@@ -3,7 +3,7 @@ package io.herald.allocator;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.LastDecision;
-import io.herald.allocator.report.Move;
+import io.herald.model.api.Move;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;

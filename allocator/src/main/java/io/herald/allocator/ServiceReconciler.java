@@ -4,11 +4,11 @@ import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.AllocationState;
 import io.herald.allocator.allocation.AllocationState.WriteResult;
+import io.herald.allocator.allocation.ClaimBook;
 import io.herald.allocator.allocation.IncrementalAllocation;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.report.FailedWrites;
-import io.herald.allocator.report.Move;
 import io.herald.allocator.report.Moves;
 import io.herald.allocator.report.RefusedStatuses;
 import io.herald.allocator.report.ReportedClaims;
@@ -135,6 +135,7 @@ final class ServiceReconciler {
   private final Consumer<RoutingActor.Decided> publishRoutes;
   private final Consumer<Plan> publishPlan;
   private final Moves moves = new Moves();
+  private final ClaimBook claimBook = new ClaimBook();
   private final ReportedClaims reportedClaims;
   private final ServiceConditions conditions;
   private final Routes routes;
@@ -211,12 +212,17 @@ final class ServiceReconciler {
         ledger.equals(AllocationState.EMPTY)
             ? AllocationState.fromPlan(pass.planner().plan())
             : ledger;
+    claimBook.beforePass(snapshot, known, Instant.now());
     AllocationResult allocation =
         allocator.reconcile(
-            snapshot, known, pass.allocationSettings(), OptionalLong.of(pass.nanos()));
+            snapshot,
+            known,
+            pass.allocationSettings().withClaims(claimBook.claims()),
+            OptionalLong.of(pass.nanos()));
     adopted.addAll(allocation.adoptedAddresses());
     if (pass.mayAllocate()) {
       ledger = allocation.state();
+      claimBook.afterPass(allocation, Instant.now());
       allocation.events().forEach(publishEvent);
       conditions
           .addressWrites(allocation, predictUnannounced(pass, allocation))
@@ -286,6 +292,11 @@ final class ServiceReconciler {
       moves.update(
           planned.input().previous(), planner.plan(), placement.explanations(), Instant.now());
     }
+    moves.explain(pass.speakers().live());
+    if (check.isDue()) {
+      moves.retain(planner.plan());
+    }
+    reportedClaims.reportTakeovers(moves.last());
     planned.newEvents().forEach(publishEvent);
     adopted.clear();
     Map<ServiceKey, Unannounced> unannounced =
@@ -298,9 +309,12 @@ final class ServiceReconciler {
     return Optional.of(new Placed(planned.input(), placement, unannounced));
   }
 
-  /** Returns the last change of owner that this allocator has made for each address. */
-  Map<IpAddress, Move> moves() {
-    return moves.last();
+  Moves moves() {
+    return moves;
+  }
+
+  ClaimBook claimBook() {
+    return claimBook;
   }
 
   /**
@@ -349,7 +363,7 @@ final class ServiceReconciler {
   private DecisionPass details(
       Pass pass, Allocated addresses, RoutingResult routing, Placed owners) {
     return new DecisionPass(
-        pass.allocationSettings(),
+        pass.allocationSettings().withClaims(claimBook.claims()),
         addresses.result(),
         settings.placement(),
         owners.input().after(pass.planner().plan()),

@@ -50,6 +50,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs consecutive terms on one member of a real cluster, which represents the speakers of two
@@ -85,10 +87,20 @@ class AllocatorActorTest {
   @BeforeEach
   void startTerm() {
     speaker.report("n1", "n2");
+    if (!speaker.plan().assignments().isEmpty()) {
+      // A separate allocator removes what the previous test left in the plan, because it remembers
+      // those addresses.
+      startOnNewServer();
+      soon().untilAsserted(() -> assertThat(speaker.plan().assignments()).isEmpty());
+      stopTerm();
+      statuses.clear();
+    }
+    startOnNewServer();
+  }
+
+  private void startOnNewServer() {
     server = new FakeApiServer(LAST_TERM.addAndGet(10), "192.0.2.10-192.0.2.19", "n1", "n2");
     term = start();
-    // What the previous test left in the plan is removed, because this server has no such Services.
-    soon().untilAsserted(() -> assertThat(speaker.plan().assignments()).isEmpty());
   }
 
   @AfterEach
@@ -606,6 +618,47 @@ class AllocatorActorTest {
 
     soon().until(() -> server.events("AddressConflict").size() == 1);
     steadily().untilAsserted(() -> assertThat(server.ingress("web")).containsExactly(FIRST));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void newAllocator_respectsAStoredClaim_andAllocatesWithoutTheStore(boolean storeWorks) {
+    server.apply(service("web"));
+    awaitOwner(FIRST, "n1", "n2");
+    server.delete("web");
+    soon()
+        .until(
+            () -> speaker.plan().assignments().isEmpty() && !server.addressBook.claims().isEmpty());
+    speaker.kit.stop(term);
+    server.opened.forEach(FakeApiServer.Connection::close);
+    server.addressBookWorks = storeWorks;
+    term = start();
+
+    server.apply(service("other"));
+
+    soon()
+        .untilAsserted(
+            () -> assertThat(server.ingress("other")).containsExactly(storeWorks ? SECOND : FIRST));
+  }
+
+  @Test
+  void takeover_eventNamesItsCause() {
+    server.apply(service("web"));
+    awaitOwner(FIRST, "n1", "n2");
+    String owner = speaker.owner(FIRST);
+    String other = owner.equals("n1") ? "n2" : "n1";
+
+    term.tell(new Announced(List.of(new Claim(FIRST, other, 9, true))));
+
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(server.events("nodeAssigned"))
+                    .extracting(Event::message)
+                    .containsExactly(
+                        "announcing from node \"%s\" with protocol \"layer2\": %s took over from %s, which stopped responding"
+                            .formatted(other, other, owner)));
+    soon().untilAsserted(() -> assertThat(server.addressBook.moves()).containsKey(FIRST));
   }
 
   @Test

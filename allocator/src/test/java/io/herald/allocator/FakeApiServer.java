@@ -1,5 +1,6 @@
 package io.herald.allocator;
 
+import io.herald.model.api.AddressBook;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.ClusterListener;
 import io.herald.model.api.ConfigurationReport;
@@ -46,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * Lease with increasing terms, and its own thread for all notifications.
  */
 final class FakeApiServer {
+  volatile AddressBook addressBook = AddressBook.EMPTY;
+  volatile boolean addressBookWorks = true;
 
   final List<StatusUpdate> written = new CopyOnWriteArrayList<>();
   final List<StatusReport> reports = new CopyOnWriteArrayList<>();
@@ -364,6 +367,19 @@ final class FakeApiServer {
     @Override
     public CompletionStage<PasswordAnswer> readPassword(String secret) {
       return CompletableFuture.completedFuture(PasswordAnswer.NO_RESPONSE);
+    }
+
+    @Override
+    public CompletionStage<Optional<AddressBook>> readAddressBook() {
+      return CompletableFuture.completedFuture(
+          Optional.of(addressBook).filter(unused -> addressBookWorks));
+    }
+
+    @Override
+    public void store(AddressBook book) {
+      if (addressBookWorks) {
+        addressBook = book;
+      }
     }
 
     @Override

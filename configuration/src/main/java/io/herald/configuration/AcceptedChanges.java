@@ -223,7 +223,8 @@ final class AcceptedChanges {
         ? one == null && other == null
         : one.spec().equals(other.spec())
             && one.labels().equals(other.labels())
-            && one.gateway().equals(other.gateway());
+            && one.gateway().equals(other.gateway())
+            && one.reservations().equals(other.reservations());
   }
 
   private static Map<Key, ResourceSource> byKey(ConfigurationInput input) {

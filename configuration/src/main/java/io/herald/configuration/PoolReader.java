@@ -8,6 +8,7 @@ import io.herald.model.meta.LabelSelector;
 import io.herald.model.net.IpRange;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -35,15 +36,19 @@ final class PoolReader {
             ? List.of()
             : AddressReader.ranges(source.ref(), name, spec, entries);
     PoolNetworkReader.checkRanges(network, ranges, spec);
-    return new AddressPool(
-        name,
-        source.labels(),
-        ranges,
-        spec.flag("autoAssign").orElse(true),
-        spec.flag("avoidBuggyIPs").orElse(false),
-        spec.map("serviceAllocation").map(fields -> serviceAllocation(fields, source.asWritten())),
-        GatewayReader.read(source, ranges, network, problems),
-        network);
+    AddressPool pool =
+        new AddressPool(
+            name,
+            source.labels(),
+            ranges,
+            spec.flag("autoAssign").orElse(true),
+            spec.flag("avoidBuggyIPs").orElse(false),
+            spec.map("serviceAllocation")
+                .map(fields -> serviceAllocation(fields, source.asWritten())),
+            GatewayReader.read(source, ranges, network, problems),
+            network,
+            Map.of());
+    return pool.withReservations(ReservationReader.read(source, pool, problems));
   }
 
   private static ServiceAllocation serviceAllocation(Fields fields, boolean strict) {

@@ -39,6 +39,7 @@ final class RememberedObjects {
                             field("object", write(source.ref())),
                             field("labels", Records.write(new TreeMap<>(source.labels()))),
                             field("gateway", source.gateway()),
+                            field("reservations", source.reservations()),
                             field("spec", JsonTree.write(source.spec()))))));
     input
         .configMap()
@@ -84,6 +85,7 @@ final class RememberedObjects {
                             Json.child(object, "spec"),
                             false)
                         .withGateway(Json.text(object, "gateway"))
+                        .withReservations(Json.text(object, "reservations"))
                         .withNetwork(statuses.getOrDefault(object(object), NetworkState.NONE)))
             .toList(),
         current.nodeLabels());

@@ -9,6 +9,8 @@ import java.util.Map;
  * A custom resource of group {@code metallb.io}, before its spec is validated.
  *
  * @param gateway the text of the annotation {@code herald.io/gateway}, or an empty string
+ * @param reservations the value of the annotation {@code herald.io/reservations}, or an empty
+ *     string
  * @param network the DHCP leases and the IPv6 prefix that Herald has recorded in a pool's status
  * @param asWritten whether the resource comes from a file rather than an API server. If so, an
  *     unknown field is an error, as with {@code kubectl}.
@@ -17,6 +19,7 @@ public record ResourceSource(
     ObjectRef ref,
     Map<String, String> labels,
     String gateway,
+    String reservations,
     NetworkState network,
     Value spec,
     boolean asWritten) {
@@ -27,14 +30,18 @@ public record ResourceSource(
 
   public ResourceSource(
       ObjectRef ref, Map<String, String> labels, JsonObject spec, boolean asWritten) {
-    this(ref, labels, "", NetworkState.NONE, JsonTree.convert(spec), asWritten);
+    this(ref, labels, "", "", NetworkState.NONE, JsonTree.convert(spec), asWritten);
   }
 
   public ResourceSource withGateway(String text) {
-    return new ResourceSource(ref, labels, text, network, spec, asWritten);
+    return new ResourceSource(ref, labels, text, reservations, network, spec, asWritten);
+  }
+
+  public ResourceSource withReservations(String text) {
+    return new ResourceSource(ref, labels, gateway, text, network, spec, asWritten);
   }
 
   public ResourceSource withNetwork(NetworkState state) {
-    return new ResourceSource(ref, labels, gateway, state, spec, asWritten);
+    return new ResourceSource(ref, labels, gateway, reservations, state, spec, asWritten);
   }
 }

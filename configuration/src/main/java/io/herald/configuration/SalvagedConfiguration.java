@@ -100,7 +100,8 @@ final class SalvagedConfiguration {
         false,
         Optional.empty(),
         pool.gateways(),
-        pool.network().provides(IpFamily.IPV6) ? PoolNetwork.NONE : pool.network());
+        pool.network().provides(IpFamily.IPV6) ? PoolNetwork.NONE : pool.network(),
+        pool.reservations());
   }
 
   private static BgpConfiguration bgp(ParseResult result) {

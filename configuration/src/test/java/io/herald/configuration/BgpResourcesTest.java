@@ -137,7 +137,7 @@ class BgpResourcesTest {
     ObjectRef ref = new ObjectRef(apiVersion, "BGPPeer", BadObjects.NAMESPACE, "p", "");
     Value tree = JsonTree.convert(JsonParser.parseString(spec.replace('\'', '"')));
     List<ResourceSource> resources = new ArrayList<>(BadObjects.GOOD);
-    resources.add(new ResourceSource(ref, Map.of(), "", NetworkState.NONE, tree, true));
+    resources.add(new ResourceSource(ref, Map.of(), "", "", NetworkState.NONE, tree, true));
     return parse(new ConfigurationInput(Optional.empty(), resources, Map.of()));
   }
 

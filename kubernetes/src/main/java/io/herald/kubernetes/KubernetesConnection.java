@@ -9,10 +9,12 @@ import io.herald.kubernetes.lease.KubernetesLease;
 import io.herald.kubernetes.secrets.ExtrasReader;
 import io.herald.kubernetes.secrets.PasswordReader;
 import io.herald.kubernetes.watch.ClusterWatch;
+import io.herald.kubernetes.writers.AddressBookStore;
 import io.herald.kubernetes.writers.ConfigurationStateWriter;
 import io.herald.kubernetes.writers.EventWriter;
 import io.herald.kubernetes.writers.ReportWriter;
 import io.herald.kubernetes.writers.StatusWriter;
+import io.herald.model.api.AddressBook;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.ClusterListener;
 import io.herald.model.api.ConfigurationReport;
@@ -66,6 +68,7 @@ public final class KubernetesConnection implements KubernetesApi {
   private final EventWriter events;
   private final ConfigurationStateWriter states;
   private final ReportWriter reports;
+  private final AddressBookStore addressBook;
   private final PasswordReader passwords;
   private final ExtrasReader extras;
   private final Set<ClusterWatch> watches = ConcurrentHashMap.newKeySet();
@@ -81,6 +84,7 @@ public final class KubernetesConnection implements KubernetesApi {
             connection, settings.namespace(), settings.lease().identity(), fence);
     this.events = new EventWriter(connection);
     this.reports = new ReportWriter(connection, settings, fence);
+    this.addressBook = new AddressBookStore(connection, settings.namespace(), fence);
     this.passwords = new PasswordReader(connection, settings.namespace());
     this.extras = new ExtrasReader(connection, settings.namespace());
   }
@@ -161,6 +165,14 @@ public final class KubernetesConnection implements KubernetesApi {
                         Problem.CLUSTER,
                         reason,
                         "check the load and the log of the API server")));
+    if (addressBook.isForbidden()) {
+      problems.add(
+          Problem.warning(
+              ProblemCode.PERMISSION_MISSING,
+              Problem.CLUSTER,
+              "the speakers may not use the Secret herald-addresses, so a new allocator forgets former addresses and moves",
+              "install Herald again, or allow get and update on that Secret in the Role herald-speaker"));
+    }
     writeProblem().ifPresent(found -> problems.add(found.on(settings.lease().identity())));
     return problems;
   }
@@ -224,6 +236,16 @@ public final class KubernetesConnection implements KubernetesApi {
   }
 
   @Override
+  public CompletionStage<Optional<AddressBook>> readAddressBook() {
+    return addressBook.read();
+  }
+
+  @Override
+  public void store(AddressBook book) {
+    addressBook.store(book);
+  }
+
+  @Override
   public CompletionStage<ExtrasAnswer> readExtras() {
     return extras.read();
   }
@@ -242,6 +264,7 @@ public final class KubernetesConnection implements KubernetesApi {
     statuses.close();
     states.close();
     reports.close();
+    addressBook.close();
     if (statuses.hasInterruptedWrite()) {
       lease.abandon();
     } else {

@@ -22,9 +22,11 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.CarrierLoss;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServiceKey;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -198,6 +200,15 @@ final class ProtoMapping {
             .setProcess(report.process())
             .setBoot(report.boot())
             .addAllLinks(report.links().stream().map(ProtoMapping::toProto).toList());
+    report
+        .carrierLoss()
+        .ifPresent(
+            loss ->
+                builder.setCarrierLoss(
+                    io.herald.actors.serialization.proto.CarrierLoss.newBuilder()
+                        .setLink(loss.link())
+                        .setFrom(loss.from().toEpochMilli())
+                        .setUntil(loss.until().toEpochMilli())));
     if (!report.checks().equals(CheckReport.NONE)) {
       builder.setChecks(CheckMapping.toProto(report.checks()));
     }
@@ -214,6 +225,15 @@ final class ProtoMapping {
             report.getLeaving(),
             report.getProcess())
         .withBoot(report.getBoot())
+        .withCarrierLoss(
+            Optional.of(report.getCarrierLoss())
+                .filter(unused -> report.hasCarrierLoss())
+                .map(
+                    loss ->
+                        new CarrierLoss(
+                            loss.getLink(),
+                            Instant.ofEpochMilli(loss.getFrom()),
+                            Instant.ofEpochMilli(loss.getUntil()))))
         .withNodeRules(
             report.hasDataPath()
                 ? Optional.of(SpreadMapping.fromProto(report.getDataPath()))

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * normal allocation rules. Additional addresses come from the same pool. A Service keeps them only
  * after every Service has kept its primary addresses. New ones are allocated at the very end of a
  * pass, unless the Service names them in {@code metallb.io/loadBalancerIPs}. Without the annotation
- * {@code herald.io/addresses}, a Service keeps only its primary addresses.
+ * {@code herald.io/addresses}, a Service keeps only its primary addresses and those that it names.
  */
 final class AdditionalAddresses {
 
@@ -96,14 +96,10 @@ final class AdditionalAddresses {
    * @param held the addresses that this allocation pass has already given it, from {@code pool}
    */
   List<IpAddress> retainedAddresses(ManagedService managed, List<IpAddress> held, String pool) {
-    int max = maxPerFamily(managed.service());
-    if (max == 1) {
-      return held;
-    }
     List<IpAddress> retained = new ArrayList<>(held);
     for (IpAddress address : managed.current()) {
       if (!retained.contains(address)
-          && hasRoom(managed, retained, address, max)
+          && hasRoom(managed, retained, address, maxPerFamily(managed.service(), address.family()))
           && pool(managed.service(), address).filter(pool::equals).isPresent()) {
         retained.add(address);
       }
@@ -118,15 +114,28 @@ final class AdditionalAddresses {
     return ordered;
   }
 
-  private int maxPerFamily(Service service) {
+  private int maxPerFamily(Service service, IpFamily family) {
     if (gate == MultiAddressGate.REMOVE) {
       return 1;
     }
-    // If the annotation herald.io/addresses is invalid, allow the maximum, so that a typo does not
+    // If an annotation is invalid, allow the maximum, so that a typo does not
     // cost the Service any address.
-    return Annotations.addresses(service).isEmpty()
-        ? 1
-        : requestedCount(service).orElse(MAX_ADDRESSES);
+    if (Annotations.addresses(service).isPresent()) {
+      return requestedCount(service).orElse(MAX_ADDRESSES);
+    }
+    Request request = Request.of(service);
+    return request.problem().isPresent()
+        ? MAX_ADDRESSES
+        : 1 + (int) count(request.additional(), family);
+  }
+
+  /**
+   * Returns whether a Service asks for several addresses of one IP family, by their number or by
+   * name.
+   */
+  static boolean areRequestedBy(Service service) {
+    return Annotations.addresses(service).isPresent()
+        || !Request.of(service).additional().isEmpty();
   }
 
   /**

@@ -7,7 +7,6 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
-import io.herald.model.snapshot.LastAddresses;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
@@ -174,7 +173,7 @@ final class AddressChooser {
   /** Returns whether the Service came with a record of previous addresses, as after a restore. */
   boolean isReturning(Service service) {
     if (service.ingress().isEmpty()) {
-      return !LastAddresses.of(service).isEmpty();
+      return !table.claims().former(service).isEmpty();
     }
     AllocatedAddresses before = previousAllocations.get(service.key());
     return before != null && before.returning() && before.uid().equals(service.uid());
@@ -188,7 +187,7 @@ final class AddressChooser {
     if (!isReturning(service)) {
       return Set.of();
     }
-    return LastAddresses.of(service).stream()
+    return table.claims().former(service).stream()
         .filter(address -> !table.users(address).contains(service.key()))
         .filter(
             address ->
@@ -209,14 +208,74 @@ final class AddressChooser {
    * addresses is available.
    */
   private Stream<AddressPool> poolsWithFormerAddress(Service service) {
-    return LastAddresses.of(service).stream()
+    return table.claims().preferred(service).stream()
         .flatMap(
             address ->
                 pools
                     .covering(address)
                     .filter(pool -> isAvailable(address, pool, service))
-                    .stream())
-        .filter(pool -> pools.mayAllocate(pool, service, Annotations.addressPool(service)));
+                    .filter(
+                        pool -> pools.mayAllocate(pool, service, namedPool(service, pool, address)))
+                    .stream());
+  }
+
+  /**
+   * Returns the pool that a Service asks for. A reservation counts as asking, so it needs no {@code
+   * autoAssign}.
+   */
+  private Optional<String> namedPool(Service service, AddressPool pool, IpAddress address) {
+    return Annotations.addressPool(service)
+        .or(() -> table.claims().reservedFor(address).map(named -> pool.name()));
+  }
+
+  /**
+   * Returns the addresses that a change of the pools has just taken from a Service, if it can have
+   * them back in place of those that it holds now.
+   */
+  Optional<Choice.Found> undoDisplacement(Service service, Request request, List<IpAddress> held) {
+    return table
+        .claims()
+        .displaced(service.key())
+        .filter(own -> request.addresses().isEmpty() && !held.containsAll(own))
+        .filter(
+            own ->
+                Stream.of(IpFamily.values())
+                    .allMatch(
+                        family ->
+                            AdditionalAddresses.count(own, family)
+                                == AdditionalAddresses.count(held, family)))
+        .filter(own -> pendingPools.allows(service, own, request.pool()))
+        .flatMap(
+            own ->
+                pools
+                    .owning(own)
+                    .filter(
+                        pool ->
+                            pools.allows(pool, service)
+                                && request.pool().orElse(pool.name()).equals(pool.name()))
+                    .filter(
+                        pool ->
+                            own.stream()
+                                .allMatch(
+                                    address ->
+                                        held.contains(address)
+                                            || isAvailable(address, pool, service)))
+                    .map(pool -> new Choice.Found(own, pool.name())));
+  }
+
+  /** Returns a refusal if the address is reserved for another Service. */
+  Optional<Choice.None> refusalIfReserved(Service service, IpAddress address) {
+    return table
+        .claims()
+        .reservedFor(address)
+        .filter(named -> !named.equals(service.key()))
+        .map(
+            named ->
+                new Choice.None(
+                    Cause.RESERVED,
+                    "%s is reserved for %s".formatted(MetalLbFormat.quoted(address), named),
+                    "ask for another address, or have an administrator remove it from the pool's annotation "
+                        + AddressPool.RESERVATIONS));
   }
 
   private boolean isAvailable(IpAddress address, AddressPool pool, Service service) {
@@ -280,6 +339,7 @@ final class AddressChooser {
   private Optional<Choice.None> refusal(
       Service service, IpAddress address, SharingKey key, boolean alreadyHas) {
     return refusalIfOccupied(address, alreadyHas)
+        .or(() -> alreadyHas ? Optional.empty() : refusalIfReserved(service, address))
         .or(() -> table.conflict(address, service.key(), key, service.usedPorts()))
         .or(() -> alreadyHas ? Optional.empty() : table.unknownPorts(address, service.usedPorts()))
         .or(() -> alreadyHas ? Optional.empty() : refusalIfLeased(service, address));
@@ -489,7 +549,7 @@ final class AddressChooser {
     boolean displaced =
         !leased && takenAddresses(service).stream().anyMatch(address -> address.family() == family);
     Direction direction = displaced ? Direction.DOWN : Direction.UP;
-    return LastAddresses.of(service).stream()
+    return table.claims().preferred(service).stream()
         .filter(address -> address.family() == family && isAvailable(address, usable, service))
         .findFirst()
         .or(
@@ -576,9 +636,24 @@ final class AddressChooser {
     List<AddressPool> all = searched.toList();
     all.forEach(table::recordExhausted);
     return all.stream()
-        .flatMap(pool -> table.describeOccupant(pool).or(() -> dynamicPools.limit(pool)).stream())
+        .flatMap(
+            pool ->
+                table
+                    .describeOccupant(pool)
+                    .or(() -> dynamicPools.limit(pool))
+                    .or(() -> describeReservations(pool))
+                    .stream())
         .findFirst()
         .map(text -> "; " + text)
         .orElse("");
+  }
+
+  private static Optional<String> describeReservations(AddressPool pool) {
+    return Optional.of(pool)
+        .filter(searched -> !searched.reservations().isEmpty())
+        .map(
+            searched ->
+                "pool %s has addresses that are reserved for other Services in %s"
+                    .formatted(MetalLbFormat.quoted(pool.name()), AddressPool.RESERVATIONS));
   }
 }

@@ -107,8 +107,12 @@ final class AddressTable {
   private final Map<IpAddress, ServiceKey> settled;
 
   private final Set<ServiceKey> disturbed = new HashSet<>();
+  private final Claims claims;
+  private boolean hasSearched;
 
-  AddressTable(Map<IpAddress, Occupant> quarantined, Map<IpAddress, ServiceKey> settled) {
+  AddressTable(
+      Map<IpAddress, Occupant> quarantined, Map<IpAddress, ServiceKey> settled, Claims claims) {
+    this.claims = claims;
     this.settled = settled;
     this.quarantined = quarantined;
   }
@@ -137,6 +141,17 @@ final class AddressTable {
   private @Nullable Use useOf(IpAddress address) {
     disturb(address);
     return uses.get(address);
+  }
+
+  /** Lets other Services get an address that is free but claimed only if its pool has no other. */
+  void keepForLast(IpAddress address) {
+    if (!uses.containsKey(address) && !settled.containsKey(address) && !ofNodes.contains(address)) {
+      formerlyUsed.add(address);
+    }
+  }
+
+  Claims claims() {
+    return claims;
   }
 
   private void disturb(IpAddress address) {
@@ -294,6 +309,11 @@ final class AddressTable {
    */
   Optional<IpAddress> firstFor(
       AddressPool pool, IpFamily family, Direction direction, SharingKey key, UsedPorts ports) {
+    if (!hasSearched) {
+      // The remembered addresses are added only now, because most passes search for no address.
+      hasSearched = true;
+      claims.allRemembered().forEach(this::keepForLast);
+    }
     return direction.arrange(pool.ranges()).stream()
         .filter(range -> range.family() == family)
         .flatMap(
@@ -330,7 +350,8 @@ final class AddressTable {
   boolean isAvailable(
       IpAddress address, AddressPool pool, ServiceKey service, SharingKey key, UsedPorts ports) {
     return pool.contains(address)
-        && !isBarred(pool, address)
+        && !quarantined.containsKey(address)
+        && claims.reservedFor(address).orElse(service).equals(service)
         && !users(address).contains(service)
         && fits(address, key, ports);
   }
@@ -390,6 +411,7 @@ final class AddressTable {
 
   private boolean isBarred(AddressPool pool, IpAddress address) {
     return quarantined.containsKey(address)
+        || claims.reservedFor(address).isPresent()
         || (pool.avoidBuggyIps() && AddressPool.isBuggy(address));
   }
 }

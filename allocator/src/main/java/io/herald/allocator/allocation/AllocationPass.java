@@ -73,7 +73,9 @@ final class AllocationPass {
     this.previous = previous;
     this.settings = settings;
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
-    table = new AddressTable(settings.quarantined(), settled);
+    table =
+        new AddressTable(
+            settings.quarantined(), settled, new Claims(configuration.pools(), settings.claims()));
     chooser =
         new AddressChooser(pools, snapshot, table, previous.allocations(), settings.namespace());
     events = new EventRecorder(previous.publishedEvents(), settings.node());
@@ -144,6 +146,7 @@ final class AllocationPass {
     List<ManagedService> waiting = new ArrayList<>();
     adoptCurrentAddresses(managedServices, keeping, waiting);
     reserveForeignAddresses(services, others);
+    keeping.forEach(this::undoDisplacement);
     keeping.forEach(this::addMissingFamily);
     waiting.sort(ManagedService.WAITING_ORDER);
     List<ManagedService> all = Stream.concat(keeping.stream(), waiting.stream()).toList();
@@ -273,6 +276,25 @@ final class AllocationPass {
 
   private void reportLoss(ManagedService managed, Choice.None none) {
     events.lost(managed.service(), Unassigned.of(managed.service(), none).reason());
+    if ((none.cause() == Unassigned.Cause.OUTSIDE_POOLS
+            || none.cause() == Unassigned.Cause.POOL_NOT_FOR_SERVICE)
+        && !dynamicPoolChanges.concern(managed.service())) {
+      List<IpAddress> had =
+          managed.service().ingress().isEmpty() ? managed.current() : managed.service().ingress();
+      events.warnings().displaced().put(managed.key(), had);
+      had.forEach(table::keepForLast);
+    }
+  }
+
+  /**
+   * Gives a Service its own addresses back if the change of the pools that took them has been
+   * undone.
+   */
+  private void undoDisplacement(ManagedService managed) {
+    chooser
+        .undoDisplacement(
+            managed.service(), managed.request(), allocations.get(managed.key()).addresses())
+        .ifPresent(found -> hold(managed, found));
   }
 
   private void addAdditional(ManagedService managed, AdditionalAddresses.Search search) {
@@ -507,7 +529,7 @@ final class AllocationPass {
   private void warnOfSurplusAddresses(ManagedService managed) {
     List<IpAddress> current = managed.current();
     if (managed.priority() == ManagedService.Priority.STATUS
-        && Annotations.addresses(managed.service()).isEmpty()
+        && !AdditionalAddresses.areRequestedBy(managed.service())
         && IpStack.of(current).isEmpty()) {
       warn(
           managed,
@@ -664,23 +686,40 @@ final class AllocationPass {
             : write(service, allocated.addresses(), Optional.of(allocated.pool()));
     warnOfDeprecated(service, written);
     if (allocated != null) {
-      dynamicPoolChanges.report(service, allocated);
-      warnOfLostAddresses(managed, allocated);
+      if (!dynamicPoolChanges.report(service, allocated)
+          && !warnOfLostAddresses(managed, allocated)) {
+        warnOfReplacedAddresses(managed, allocated.addresses());
+      }
+    }
+  }
+
+  /** Publishes a warning if new addresses replace some of those in a Service's status. */
+  private void warnOfReplacedAddresses(ManagedService managed, List<IpAddress> addresses) {
+    List<IpAddress> before = managed.service().ingress();
+    List<IpAddress> lost = before.stream().filter(old -> !addresses.contains(old)).toList();
+    List<IpAddress> gained = addresses.stream().filter(next -> !before.contains(next)).toList();
+    if (!lost.isEmpty() && !gained.isEmpty()) {
+      warn(
+          managed,
+          EventReason.ADDRESS_RENUMBERED,
+          "the Service gets %s in place of %s; update the DNS records and firewall rules that name it"
+              .formatted(MetalLbFormat.quoted(gained), MetalLbFormat.quoted(lost)));
     }
   }
 
   /**
    * Publishes a warning if a returning Service gets other addresses than its previous ones, without
    * having asked for them. The write of the new addresses replaces the record of the old ones. The
-   * warning is published once, even if that write has to be repeated.
+   * warning is published once, even if that write has to be repeated. Returns whether there is such
+   * a warning.
    */
-  private void warnOfLostAddresses(ManagedService managed, AllocatedAddresses allocated) {
+  private boolean warnOfLostAddresses(ManagedService managed, AllocatedAddresses allocated) {
     Service service = managed.service();
     List<IpAddress> addresses = allocated.addresses();
     if (!allocated.returning()
         || managed.isSpecific()
         || service.ingress().containsAll(addresses)) {
-      return;
+      return false;
     }
     Set<IpAddress> taken = chooser.takenAddresses(service);
     // Warn of a previous address that is in no pool, such as a DHCP lease of another cluster, only
@@ -689,7 +728,7 @@ final class AllocationPass {
         old ->
             service.ingress().isEmpty() && AdditionalAddresses.count(addresses, old.family()) > 0;
     List<IpAddress> lost =
-        LastAddresses.of(service).stream()
+        table.claims().former(service).stream()
             .filter(old -> !addresses.contains(old) && (taken.contains(old) || replaced.test(old)))
             .limit(AdditionalAddresses.MAX_ADDRESSES * 2L)
             .toList();
@@ -701,6 +740,7 @@ final class AllocationPass {
                   + " update the DNS records and firewall rules that name it")
               .formatted(MetalLbFormat.quoted(addresses), MetalLbFormat.quoted(lost)));
     }
+    return !lost.isEmpty();
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.herald.allocator.allocation;
 
+import io.herald.model.api.AddressClaim;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,17 +16,33 @@ import java.util.Optional;
  * @param gate whether a Service may have several addresses of one IP family
  * @param namespace the namespace from which Herald reads its pools, which messages name; empty if
  *     it is unknown
+ * @param claims the addresses that Services have lost recently; see {@link ClaimBook}
  */
 public record AllocationSettings(
     Optional<String> loadBalancerClass,
     String node,
     Map<IpAddress, Occupant> quarantined,
     MultiAddressGate gate,
-    Optional<String> namespace) {
+    Optional<String> namespace,
+    Map<ServiceKey, AddressClaim> claims) {
+
+  /** Creates settings without claims. */
+  public AllocationSettings(
+      Optional<String> loadBalancerClass,
+      String node,
+      Map<IpAddress, Occupant> quarantined,
+      MultiAddressGate gate,
+      Optional<String> namespace) {
+    this(loadBalancerClass, node, quarantined, gate, namespace, Map.of());
+  }
 
   /** Creates settings that allow a Service to have several addresses of one IP family. */
   public AllocationSettings(
       Optional<String> loadBalancerClass, String node, Map<IpAddress, Occupant> quarantined) {
     this(loadBalancerClass, node, quarantined, MultiAddressGate.ALLOW, Optional.empty());
+  }
+
+  public AllocationSettings withClaims(Map<ServiceKey, AddressClaim> others) {
+    return new AllocationSettings(loadBalancerClass, node, quarantined, gate, namespace, others);
   }
 }

@@ -59,24 +59,35 @@ final class DynamicPoolChanges {
 
   /**
    * Publishes a warning if an address of the Service was replaced because its DHCP lease or IPv6
-   * prefix changed, or if the renewal of one of its DHCP leases has failed.
+   * prefix changed, or if the renewal of one of its DHCP leases has failed. Returns whether an
+   * address was replaced.
    */
-  void report(Service service, AllocatedAddresses allocated) {
+  boolean report(Service service, AllocatedAddresses allocated) {
     PoolNetwork network = network(Optional.of(allocated.pool()));
     if (!network.isUsed()) {
-      return;
+      return false;
     }
+    boolean replaced = false;
     for (IpAddress old : service.ingress()) {
-      network
-          .successorOf(old)
-          .filter(
-              next -> allocated.addresses().contains(next) && !allocated.addresses().contains(old))
-          .ifPresent(next -> reportRenumbering(service, old, next));
+      Optional<IpAddress> successor =
+          network
+              .successorOf(old)
+              .filter(
+                  next ->
+                      allocated.addresses().contains(next) && !allocated.addresses().contains(old));
+      successor.ifPresent(next -> reportRenumbering(service, old, next));
+      replaced |= successor.isPresent();
     }
     allocated.addresses().stream()
         .flatMap(address -> network.state().leaseOf(address).stream())
         .filter(lease -> lease.attempt().failures() > 0)
         .forEach(lease -> reportFailure(service, lease));
+    return replaced;
+  }
+
+  /** Returns whether a Service's addresses are from a pool that follows DHCP or an IPv6 prefix. */
+  boolean concern(Service service) {
+    return network(Annotations.allocatedFrom(service)).isUsed();
   }
 
   private void reportRenumbering(Service service, IpAddress old, IpAddress next) {

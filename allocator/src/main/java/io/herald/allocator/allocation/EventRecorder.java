@@ -25,7 +25,7 @@ final class EventRecorder {
   private final Map<ObjectRef, Set<PublishedEvent>> current = new HashMap<>();
   private final List<Event> events = new ArrayList<>();
   private final AllocationWarnings warnings =
-      new AllocationWarnings(new HashMap<>(), new HashMap<>());
+      new AllocationWarnings(new HashMap<>(), new HashMap<>(), new HashMap<>());
 
   EventRecorder(Map<ObjectRef, Set<PublishedEvent>> previousEvents, String node) {
     this.previousEvents = previousEvents;

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,7 @@ final class ForeignAddresses {
         ServiceKey key = requested.service().key();
         if (before.getOrDefault(key, List.of()).contains(requested.address()) == had
             && (isHeld(allocations.get(key), requested.address())
-                || reserve(requested.service(), requested.address()))) {
+                || reserve(requested.service(), requested.address(), had))) {
           granted.add(requested);
         }
       }
@@ -115,10 +116,11 @@ final class ForeignAddresses {
     return addresses;
   }
 
-  private boolean reserve(Service service, IpAddress address) {
+  private boolean reserve(Service service, IpAddress address, boolean had) {
     Choice choice =
         chooser
             .refusalIfLeased(service, address)
+            .or(() -> had ? Optional.empty() : chooser.refusalIfReserved(service, address))
             .<Choice>map(none -> none)
             .orElseGet(() -> chooser.checkAddresses(service, List.of(address)));
     if (choice instanceof Choice.None none) {

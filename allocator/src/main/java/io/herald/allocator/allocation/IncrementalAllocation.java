@@ -1,8 +1,8 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.net.IpAddress;
-import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.PersistentMap;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
@@ -51,9 +51,9 @@ public final class IncrementalAllocation {
                 before ->
                     snapshot.configuration().isPresent()
                         && snapshot.differsOnlyInServices(before.snapshot())
-                        && settings.equals(before.settings())
+                        && settings.equals(before.settings().withClaims(settings.claims()))
                         && previous.allocations().equals(before.result().state().allocations()))
-            .map(before -> smallPass(before, snapshot, previous, nanos));
+            .map(before -> smallPass(before, snapshot, previous, settings, nanos));
     if (small.isPresent() && !check.isDue()) {
       last = Optional.of(new Last(snapshot, settings, small.get()));
       return small.get();
@@ -76,11 +76,16 @@ public final class IncrementalAllocation {
   }
 
   private AllocationResult smallPass(
-      Last before, ClusterSnapshot snapshot, AllocationState previous, OptionalLong nanos) {
+      Last before,
+      ClusterSnapshot snapshot,
+      AllocationState previous,
+      AllocationSettings settings,
+      OptionalLong nanos) {
     Map<ServiceKey, List<IpAddress>> held = before.result().addressesByService();
     Set<ServiceKey> scope = new HashSet<>();
     Set<ServiceKey> added = snapshot.changedServices(before.snapshot());
     added.addAll(unsettled);
+    added.addAll(PersistentMap.changedKeys(before.settings().claims(), settings.claims()));
     for (int attempt = 1; ; attempt++) {
       scope.addAll(added);
       added.forEach(
@@ -88,17 +93,12 @@ public final class IncrementalAllocation {
               held.getOrDefault(key, List.of()).forEach(address -> settled.remove(address, key)));
       AllocationPass pass =
           new AllocationPass(
-              snapshot,
-              snapshot.configuration().orElseThrow(),
-              previous,
-              before.settings(),
-              nanos,
-              settled);
+              snapshot, snapshot.configuration().orElseThrow(), previous, settings, nanos, settled);
       AllocationResult part =
           pass.run(scope.stream().map(snapshot.services()::get).filter(Objects::nonNull).toList());
       added = pass.disturbed();
       if (added.isEmpty()) {
-        classify(scope, snapshot, before.settings(), part);
+        classify(scope, snapshot, settings, part);
         return part.completedBy(before.result(), scope);
       }
       if (attempt > 1) {
@@ -147,7 +147,8 @@ public final class IncrementalAllocation {
         && allocated.addresses().size() == service.clusterIps().size()
         && allocated.deferredAt().isEmpty()
         && !allocated.sharing().isShareable()
-        && Annotations.addresses(service).isEmpty();
+        && !settings.claims().containsKey(service.key())
+        && !AdditionalAddresses.areRequestedBy(service);
   }
 
   /** Returns the facts of a result in a form that does not depend on the order of the decisions. */

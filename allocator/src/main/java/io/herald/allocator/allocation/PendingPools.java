@@ -25,7 +25,11 @@ final class PendingPools {
    * Their messages do not mention the configuration's errors.
    */
   private static final Set<Unassigned.Cause> INDEPENDENT_CAUSES =
-      Set.of(Unassigned.Cause.OCCUPIED, Unassigned.Cause.NOT_SHARED, Unassigned.Cause.PORT_IN_USE);
+      Set.of(
+          Unassigned.Cause.OCCUPIED,
+          Unassigned.Cause.RESERVED,
+          Unassigned.Cause.NOT_SHARED,
+          Unassigned.Cause.PORT_IN_USE);
 
   private final Optional<PoolIndex> successor;
   private final boolean activatesSoon;

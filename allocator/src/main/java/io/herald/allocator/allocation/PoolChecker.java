@@ -28,7 +28,7 @@ final class PoolChecker {
     this.pools = new PoolIndex(pools, snapshot.namespaceLabels());
     this.service = service;
     request = Request.of(service).withPrefixes(this.pools, service);
-    table = new AddressTable(quarantined, Map.of());
+    table = new AddressTable(quarantined, Map.of(), new Claims(pools, Map.of()));
     held.forEach(
         (key, addresses) -> {
           Service holder = snapshot.services().get(key);
@@ -57,7 +57,10 @@ final class PoolChecker {
     if (!pools.allows(pool, service)) {
       return Optional.of("its serviceAllocation does not allow this Service");
     }
-    if (!pool.autoAssign() && request.pool().isEmpty() && request.addresses().isEmpty()) {
+    if (!pool.autoAssign()
+        && !pool.reservations().containsValue(service.key())
+        && request.pool().isEmpty()
+        && request.addresses().isEmpty()) {
       return Optional.of("it has autoAssign: false, and the Service does not ask for it");
     }
     if (!request.addresses().isEmpty()) {
@@ -85,7 +88,12 @@ final class PoolChecker {
         .flatMap(
             address ->
                 Stream.concat(
-                    table.describeOccupant(address).stream(),
+                    Stream.concat(
+                        table.describeOccupant(address).stream(),
+                        chooser
+                            .refusalIfReserved(service, address)
+                            .map(Choice.None::error)
+                            .stream()),
                     table
                         .conflict(address, service.key(), key, service.usedPorts())
                         .or(() -> table.unknownPorts(address, service.usedPorts()))

@@ -155,7 +155,8 @@ public final class PoolIndex {
                     pool.avoidBuggyIps() || part.getKey().avoidBuggyIps(),
                     pool.serviceAllocation(),
                     pool.gateways(),
-                    pool.network()))
+                    pool.network(),
+                    pool.reservations()))
         .toList();
   }
 

@@ -109,15 +109,19 @@ record Request(
       addresses.add(address.get());
     }
     if (IpStack.of(addresses).isEmpty()) {
-      if (Annotations.addresses(service).isEmpty()) {
-        return invalid(IpStack.problem(addresses), ONE_OF_EACH, pool);
-      }
       long named =
           Arrays.stream(IpFamily.values())
               .mapToLong(family -> AdditionalAddresses.count(addresses, family))
               .max()
               .orElseThrow();
-      if (named > AdditionalAddresses.requestedCount(service).orElse(0)) {
+      if (Annotations.addresses(service).isEmpty() && named > AdditionalAddresses.MAX_ADDRESSES) {
+        return invalid(
+            "%s names %d addresses of one family".formatted(ANNOTATION, named),
+            "name at most " + AdditionalAddresses.MAX_ADDRESSES,
+            pool);
+      }
+      if (Annotations.addresses(service).isPresent()
+          && named > AdditionalAddresses.requestedCount(service).orElse(0)) {
         return invalid(
             "%s names %d addresses of one family".formatted(ANNOTATION, named),
             "ask for at least as many in " + ServiceAnnotation.ADDRESSES.key() + ", or name fewer",

@@ -29,6 +29,8 @@ public record Unassigned(Cause cause, String field, String error, String detail,
     PORT_IN_USE,
     /** Another host has the requested address. */
     OCCUPIED,
+    /** The requested address is reserved for another Service. */
+    RESERVED,
     /**
      * The requested pool or address is only in a configuration that Herald has rejected as invalid.
      */

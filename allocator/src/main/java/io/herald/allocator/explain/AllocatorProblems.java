@@ -16,6 +16,7 @@ import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.owners.NodeHealth;
 import io.herald.placement.owners.Unannounced;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,9 +56,16 @@ public final class AllocatorProblems {
   private final List<RoutedInsideSubnet> routedInside;
   private final Set<ProbeTarget> refused;
   private final Map<IpAddress, String> nodeAddresses;
+  private final Map<IpAddress, ServiceKey> reservations = new TreeMap<>();
+  private final Map<ServiceKey, List<IpAddress>> reserved;
 
   AllocatorProblems(DecisionPass pass) {
     this.pass = pass;
+    pass.snapshot()
+        .configuration()
+        .ifPresent(
+            known -> known.pools().forEach(pool -> reservations.putAll(pool.reservations())));
+    reserved = reservations.keySet().stream().collect(Collectors.groupingBy(reservations::get));
     nodeAddresses = Node.addressesOf(pass.snapshot().nodes().values());
     subnets =
         pass.snapshot().nodes().values().stream()
@@ -172,6 +181,7 @@ public final class AllocatorProblems {
       return problems;
     }
     problems.addAll(ofNodeAddressesInUse(service));
+    problems.addAll(ofReservations(service));
     problems.addAll(ofConditions(service));
     problems.addAll(ofSetup(service));
     ofEndpoints(service).ifPresent(problems::add);
@@ -260,6 +270,39 @@ public final class AllocatorProblems {
                         + poolOf(address)
                         + ", and from the Service if it requests it"))
         .toList();
+  }
+
+  /**
+   * Returns a problem for each reservation that waits for this Service, which keeps the addresses
+   * that it has.
+   */
+  private List<Problem> ofReservations(Service service) {
+    List<Problem> problems = new ArrayList<>();
+    for (IpAddress address : service.ingress()) {
+      ServiceKey named = reservations.getOrDefault(address, service.key());
+      if (!named.equals(service.key())) {
+        problems.add(
+            Problem.warning(
+                ProblemCode.RESERVATION_WAITS,
+                name(service),
+                "its address %s is reserved for %s, which cannot get it while this Service has it"
+                    .formatted(address, named),
+                "request another address for this Service, or remove the reservation from "
+                    + poolOf(address)));
+      }
+    }
+    for (IpAddress address : reserved.getOrDefault(service.key(), List.of())) {
+      if (!service.ingress().isEmpty() && !service.ingress().contains(address)) {
+        problems.add(
+            Problem.warning(
+                ProblemCode.RESERVATION_WAITS,
+                name(service),
+                "it keeps its present address, although %s is reserved for it".formatted(address),
+                "request that address in %s, or remove the reservation from %s"
+                    .formatted(ServiceAnnotation.LOAD_BALANCER_IPS.key(), poolOf(address))));
+      }
+    }
+    return problems;
   }
 
   private List<Problem> ofLeftOutNodes(Service service) {

@@ -1,6 +1,8 @@
 package io.herald.allocator.explain;
 
+import io.herald.model.api.Move;
 import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.net.IpAddress;
 import io.herald.model.problem.Problem;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Node;
@@ -23,11 +25,21 @@ public final class LastDecision {
 
   private volatile Optional<DecisionPass> pass = Optional.empty();
   private volatile List<ConfigurationProblem> configuration = List.of();
+  private volatile Map<IpAddress, List<Move>> moves = Map.of();
   private volatile List<Problem> nodes = List.of();
   private volatile List<Problem> pools = List.of();
 
   public void recordPass(Optional<DecisionPass> next) {
     pass = next;
+  }
+
+  public void recordMoves(Map<IpAddress, List<Move>> next) {
+    moves = next;
+  }
+
+  /** Returns the last moves of an address, the newest first. */
+  public List<Move> moves(IpAddress address) {
+    return moves.getOrDefault(address, List.of());
   }
 
   public void recordConfiguration(List<ConfigurationProblem> problems) {

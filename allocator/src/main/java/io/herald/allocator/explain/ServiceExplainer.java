@@ -319,6 +319,7 @@ public final class ServiceExplainer {
       case WRONG_FAMILY -> "WrongFamily";
       case OUTSIDE_POOLS -> "AddressOutsidePools";
       case NOT_SHARED -> "AddressNotShared";
+      case RESERVED -> "AddressReserved";
       case PORT_IN_USE -> "PortInUse";
       case OCCUPIED -> "AddressOccupied";
       case CONFIGURATION_REFUSED -> "InvalidConfiguration";

@@ -3,6 +3,8 @@ package io.herald.allocator.report;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.model.api.Event;
 import io.herald.model.api.EventReason;
+import io.herald.model.api.Move;
+import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
@@ -12,7 +14,9 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -26,6 +30,9 @@ public final class ReportedClaims {
   private final Consumer<Event> publish;
   private final Map<IpAddress, Claim> claims = new HashMap<>();
   private final Map<ServiceKey, Set<Reported>> reported = new HashMap<>();
+
+  /** The takeovers whose events wait for their cause, by Service and node. */
+  private final Map<Map.Entry<ObjectRef, String>, Claim> takeovers = new LinkedHashMap<>();
 
   private record Reported(String uid, IpAddress address, String node) {
 
@@ -73,14 +80,14 @@ public final class ReportedClaims {
         claim.address(), claim, (before, next) -> before.epoch() > next.epoch() ? before : next);
     plan.assignment(claim.address()).stream()
         .flatMap(assignment -> assignment.services().stream())
-        .forEach(key -> reportOnce(key, claim, snapshot));
+        .forEach(key -> reportOnce(key, claim, plan, snapshot));
   }
 
   /**
    * Publishes the event {@code nodeAssigned}, unless the node is already known to announce an
    * address of this Service.
    */
-  private void reportOnce(ServiceKey key, Claim claim, ClusterSnapshot snapshot) {
+  private void reportOnce(ServiceKey key, Claim claim, Plan plan, ClusterSnapshot snapshot) {
     Service service = snapshot.services().get(key);
     if (service == null) {
       return;
@@ -90,16 +97,45 @@ public final class ReportedClaims {
     known.removeIf(earlier -> earlier.isSupersededBy(latest));
     boolean nodeKnown = known.stream().anyMatch(earlier -> earlier.node().equals(claim.node()));
     known.add(latest);
-    if (!nodeKnown) {
-      publish.accept(
-          new Event(
-              service.ref(),
-              Event.Type.NORMAL,
-              EventReason.NODE_ASSIGNED,
-              "announcing from node \"" + claim.node() + "\" with protocol \"layer2\"",
-              Event.SPEAKER,
-              claim.node()));
+    if (nodeKnown) {
+      return;
     }
+    if (claim.provisional()
+        && plan.assignment(claim.address())
+            .filter(planned -> !planned.isOwnedBy(claim.node()))
+            .isPresent()) {
+      takeovers.put(Map.entry(service.ref(), claim.node()), claim);
+    } else {
+      publish.accept(assignedEvent(service.ref(), claim, ""));
+    }
+  }
+
+  /**
+   * Publishes the event {@code nodeAssigned} for the takeovers since the last pass, each with the
+   * cause that this pass has found.
+   */
+  public void reportTakeovers(Map<IpAddress, Move> lastMoves) {
+    takeovers.forEach(
+        (key, claim) ->
+            publish.accept(
+                assignedEvent(
+                    key.getKey(),
+                    claim,
+                    Optional.ofNullable(lastMoves.get(claim.address()))
+                        .filter(move -> move.to().equals(claim.node()))
+                        .map(move -> ": " + move.reason())
+                        .orElse(""))));
+    takeovers.clear();
+  }
+
+  private static Event assignedEvent(ObjectRef service, Claim claim, String cause) {
+    return new Event(
+        service,
+        Event.Type.NORMAL,
+        EventReason.NODE_ASSIGNED,
+        "announcing from node \"" + claim.node() + "\" with protocol \"layer2\"" + cause,
+        Event.SPEAKER,
+        claim.node());
   }
 
   public void onConflict(Conflict conflict, Plan plan, ClusterSnapshot snapshot) {

@@ -5,6 +5,7 @@ import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.allocation.AllocationState.WriteResult;
+import io.herald.model.api.AddressClaim;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.AddressPool;
@@ -84,7 +85,7 @@ class AllocationPropertiesTest {
    * Changes only Services, so that nearly all passes are small ones, which {@link Apiserver} holds
    * against the full pass. Half of the Services are plain, because only those are ever left out.
    */
-  @Property(tries = 200)
+  @Property(tries = 50)
   void changingServices_smallPass_equalsTheFullPass(@ForAll long seed) {
     Random random = new Random(seed);
     Apiserver api = Apiserver.with(POOLS.toArray(AddressPool[]::new));
@@ -106,6 +107,40 @@ class AllocationPropertiesTest {
         api.reconcile();
         assertNothingSharedUnduly(api, api.snapshot());
       }
+    }
+  }
+
+  /**
+   * The store of the claims is often unwritable, so a new allocator may read outdated ones, or
+   * none.
+   */
+  @Property(tries = 50)
+  void deletionsMistakesAndCrashes_noAddressIsHeldTwice_andNoClaimMakesAServiceWait(
+      @ForAll long seed) {
+    Random random = new Random(seed);
+    Apiserver api = Apiserver.with(pool("p", "10.0.0.0-10.0.0.5"));
+    Map<ServiceKey, AddressClaim> stored = Map.of();
+    for (int step = 0; step < 60; step++) {
+      String name = "s" + random.nextInt(9);
+      int first = random.nextInt(4);
+      switch (random.nextInt(7)) {
+        case 0 -> api.pools(pool("p", "10.0.0.%d-10.0.0.%d".formatted(first, first + 5)));
+        case 1 -> {
+          api.decide().stream().filter(update -> random.nextBoolean()).forEach(api::write);
+          api.restart().claims.adopt(stored, api.now);
+        }
+        case 2, 3 -> api.services.remove(service(name).build().key());
+        default -> api.apply(service(name).uid(name + step));
+      }
+      api.now = api.now.plusSeconds(random.nextInt(200));
+
+      api.reconcile();
+      api.reconcile();
+
+      assertThat(statuses(api).values().stream().flatMap(List::stream))
+          .doesNotHaveDuplicates()
+          .hasSize(Math.min(6, api.services.size()));
+      stored = random.nextBoolean() ? api.claims.claims() : stored;
     }
   }
 

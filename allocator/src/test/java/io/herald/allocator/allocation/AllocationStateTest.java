@@ -152,13 +152,13 @@ class AllocationStateTest {
   }
 
   @Test
-  void deletedAndRecreated_holdsNothing() {
+  void deletedAndRecreated_holdsNothing_butAClaim() {
     api.reconcile();
-    api.apply(service("b"));
+    api.apply(service("b").loadBalancerIp("10.0.0.1"));
     api.delete("a").apply(service("a").uid("another").created(9));
     api.reconcile();
     assertThat(api.status("b")).containsExactly("10.0.0.1");
-    assertThat(api.status("a")).containsExactly("10.0.0.2");
+    assertThat(api.status("a")).hasSize(1).doesNotContain("10.0.0.1");
   }
 
   @Test
@@ -170,7 +170,7 @@ class AllocationStateTest {
     api.published();
     api.reconcile();
     assertThat(api.status("a")).containsExactly("10.1.0.1");
-    assertThat(api.published()).hasSize(2);
+    assertThat(api.published()).hasSize(3).last().asString().startsWith("AddressRenumbered: ");
   }
 
   @Test

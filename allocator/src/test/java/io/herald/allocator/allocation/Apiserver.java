@@ -18,6 +18,7 @@ import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.ServiceBuilder;
 import io.herald.placement.incremental.PassCheck;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +61,8 @@ final class Apiserver {
   OptionalLong nanos = OptionalLong.empty();
 
   private final IncrementalAllocation allocation = new IncrementalAllocation(PassCheck.never());
+  ClaimBook claims = new ClaimBook();
+  Instant now = Instant.EPOCH;
   private long version = 1000;
 
   static Apiserver with(AddressPool... pools) {
@@ -124,12 +127,15 @@ final class Apiserver {
   }
 
   List<StatusUpdate> decide(ClusterSnapshot snapshot) {
+    claims.beforePass(snapshot, state, now);
+    AllocationSettings settings = this.settings.withClaims(claims.claims());
     AllocationResult result = allocation.reconcile(snapshot, state, settings, nanos);
     AllocationResult full = Allocation.reconcile(snapshot, state, settings, nanos);
     assertThat(IncrementalAllocation.summary(result))
         .as("the small pass")
         .isEqualTo(IncrementalAllocation.summary(full));
     assertThat(result.addressesByService()).isEqualTo(full.addressesByService());
+    claims.afterPass(result, now);
     awaited = result.awaitedAddresses();
     state = result.state();
     reasons = result.unassigned();
@@ -207,6 +213,7 @@ final class Apiserver {
   /** Replaces the allocator with a new one that has no state. */
   Apiserver restart() {
     state = AllocationState.EMPTY;
+    claims = new ClaimBook();
     return this;
   }
 

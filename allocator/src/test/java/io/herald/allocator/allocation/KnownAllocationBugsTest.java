@@ -166,7 +166,8 @@ class KnownAllocationBugsTest {
                 service("twice").annotation("metallb.io/loadBalancerIPs", "10.0.0.1,10.0.0.1"));
     assertThatCode(api::reconcile).doesNotThrowAnyException();
     assertThat(api.status("noports")).containsExactly("10.0.0.0");
-    assertThat(api.held).hasSize(1);
+    assertThat(api.status("twice")).containsExactly("10.0.0.1");
+    assertThat(api.held).hasSize(2);
   }
 
   // Sharing.
@@ -192,7 +193,7 @@ class KnownAllocationBugsTest {
     api.published();
     api.apply(api.edit("b").local()).reconcile();
     assertThat(api.status("b")).containsExactly("10.0.0.2");
-    assertThat(api.published()).hasSize(2).first().asString().startsWith("ClearAssignment: ");
+    assertThat(api.published()).hasSize(3).first().asString().startsWith("ClearAssignment: ");
   }
 
   // Configuration with addresses in use.

@@ -10,6 +10,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.ServiceAnnotation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +26,8 @@ class PreviousAddressTest {
   private static final AddressPool LAN = pool("lan", "10.0.0.1-10.0.0.4");
 
   /**
-   * The Service "dns" has 10.0.0.2 and "web" has 10.0.0.3, because an earlier Service was deleted.
+   * The Service "dns" has 10.0.0.2 and "web" has 10.0.0.3, because an earlier Service was deleted a
+   * day ago.
    */
   private final Apiserver api =
       Apiserver.with(LAN)
@@ -34,6 +36,7 @@ class PreviousAddressTest {
   PreviousAddressTest() {
     api.reconcile();
     api.delete("trial").reconcile();
+    api.now = api.now.plus(Duration.ofDays(1));
   }
 
   private void losePool() {
@@ -120,7 +123,8 @@ class PreviousAddressTest {
             false,
             base.serviceAllocation(),
             base.gateways(),
-            base.network());
+            base.network(),
+            Map.of());
     api.pools(LAN, reserved)
         .apply(service("copy").created(0).annotation(RECORD, record))
         .reconcile();

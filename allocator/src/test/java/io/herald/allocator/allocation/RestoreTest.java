@@ -129,6 +129,10 @@ class RestoreTest {
 
     assertThat(api.status("web")).containsExactly("10.0.0.19");
     assertThat(api.status("new")).containsExactly("10.0.0.3");
+    assertThat(
+            api.events.removeIf(
+                event -> event.message().contains("[\"10.0.0.3\"] in place of [\"10.0.0.2\"]")))
+        .isTrue();
     assertWarnings("10.0.0.1", "10.0.0.20");
   }
 

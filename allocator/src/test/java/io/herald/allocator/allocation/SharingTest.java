@@ -140,7 +140,8 @@ class SharingTest {
             "ClearAssignment: current IP for \"default/older\" not allowed by config, will attempt"
                 + " for new IP assignment: can't change sharing key for \"default/older\", address"
                 + " also in use by default/younger",
-            "IPAllocated: Assigned IP [\"10.0.0.2\"]");
+            "IPAllocated: Assigned IP [\"10.0.0.2\"]",
+            "AddressRenumbered: the Service gets [\"10.0.0.2\"] in place of [\"10.0.0.1\"]");
   }
 
   @Test

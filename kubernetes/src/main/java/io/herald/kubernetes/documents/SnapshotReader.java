@@ -97,7 +97,7 @@ public final class SnapshotReader {
         String time = Json.text(content, "lastTimestamp");
         ServiceKey service =
             new ServiceKey(Json.text(about, "namespace"), Json.text(about, "name"));
-        if (message.matches() && time.compareTo(times.getOrDefault(service, "")) >= 0) {
+        if (message.lookingAt() && time.compareTo(times.getOrDefault(service, "")) >= 0) {
           times.put(service, time);
           owners.put(service, message.group(1));
         }

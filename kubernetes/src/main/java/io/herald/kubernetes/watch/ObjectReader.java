@@ -75,7 +75,11 @@ public final class ObjectReader {
       Selection.of("data " + ConfigMapSource.KEY, "binaryData " + ConfigMapSource.KEY);
 
   static final Selection RESOURCE =
-      LABELS.and("spec", "status network", "metadata annotations " + AddressPool.GATEWAY);
+      LABELS.and(
+          "spec",
+          "status network",
+          "metadata annotations " + AddressPool.GATEWAY,
+          "metadata annotations " + AddressPool.RESERVATIONS);
 
   private ObjectReader() {}
 
@@ -294,6 +298,8 @@ public final class ObjectReader {
     return new ResourceSource(
             ref(known, kind.kind(), object), labels(object), Json.child(object, "spec"), asWritten)
         .withGateway(Json.text(Json.child(metadata(object), "annotations"), AddressPool.GATEWAY))
+        .withReservations(
+            Json.text(Json.child(metadata(object), "annotations"), AddressPool.RESERVATIONS))
         .withNetwork(NetworkStateJson.read(Json.child(Json.child(object, "status"), "network")));
   }
 

@@ -2,6 +2,7 @@ package io.herald.model.api;
 
 import io.herald.model.problem.Problem;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -54,6 +55,14 @@ public interface KubernetesApi extends AutoCloseable {
    * namespace. Herald has the permission to do so only if it was installed with BGP.
    */
   CompletionStage<ExtrasAnswer> readExtras();
+
+  /**
+   * Reads the stored {@link AddressBook} within a few seconds. The result is empty if that fails.
+   */
+  CompletionStage<Optional<AddressBook>> readAddressBook();
+
+  /** Asynchronously replaces the stored {@link AddressBook}, and retries until that succeeds. */
+  void store(AddressBook book);
 
   /** Publishes an event without blocking. Repeating a recent event only raises its count. */
   void publish(Event event);

@@ -4,6 +4,7 @@ import io.herald.model.meta.LabelSelector;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Set;
  *     one for each IP family
  * @param network how the pool obtains addresses by DHCP or from an advertised IPv6 prefix. The
  *     allocator adds those addresses to {@code ranges}
+ * @param reservations the addresses that only one Service may get, each with that Service
  */
 public record AddressPool(
     String name,
@@ -31,7 +33,8 @@ public record AddressPool(
     boolean avoidBuggyIps,
     Optional<ServiceAllocation> serviceAllocation,
     List<IpAddress> gateways,
-    PoolNetwork network) {
+    PoolNetwork network,
+    Map<IpAddress, ServiceKey> reservations) {
 
   /**
    * The annotation of an IPAddressPool that names its gateways: the routers to which nodes send the
@@ -39,7 +42,13 @@ public record AddressPool(
    */
   public static final String GATEWAY = "herald.io/gateway";
 
+  /**
+   * The annotation of an IPAddressPool that reserves addresses, as in {@code 192.0.2.1=shop/web}.
+   */
+  public static final String RESERVATIONS = "herald.io/reservations";
+
   public AddressPool {
+    reservations = Map.copyOf(reservations);
     labels = Map.copyOf(labels);
     ranges = List.copyOf(ranges);
     gateways = List.copyOf(gateways);
@@ -64,7 +73,8 @@ public record AddressPool(
         avoidBuggyIps,
         serviceAllocation,
         List.of(),
-        PoolNetwork.NONE);
+        PoolNetwork.NONE,
+        Map.of());
   }
 
   public AddressPool with(List<IpRange> nextRanges, PoolNetwork nextNetwork) {
@@ -76,7 +86,21 @@ public record AddressPool(
         avoidBuggyIps,
         serviceAllocation,
         gateways,
-        nextNetwork);
+        nextNetwork,
+        reservations);
+  }
+
+  public AddressPool withReservations(Map<IpAddress, ServiceKey> others) {
+    return new AddressPool(
+        name,
+        labels,
+        ranges,
+        autoAssign,
+        avoidBuggyIps,
+        serviceAllocation,
+        gateways,
+        network,
+        others);
   }
 
   public boolean contains(IpAddress address) {

@@ -41,6 +41,7 @@ public enum ProblemCode {
   READS_FAILING("ReadsFailing"),
   POD_NETWORK_BROKEN("PodNetworkBroken"),
   PODS_ON_DEAD_NODES("PodsOnDeadNodes"),
+  RESERVATION_WAITS("ReservationWaits"),
   NOT_FORWARDED("NotForwarded"),
   PREFIX_OUTDATED("PrefixOutdated"),
   PODS_REFUSED("PodsRefused"),

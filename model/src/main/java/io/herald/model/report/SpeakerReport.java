@@ -34,7 +34,8 @@ public record SpeakerReport(
     Optional<NodeFailure> failure,
     CheckReport checks,
     Optional<NodeRulesStatus> nodeRules,
-    long boot) {
+    long boot,
+    Optional<CarrierLoss> carrierLoss) {
 
   public SpeakerReport(
       String node, MemberId memberId, List<Link> links, boolean leaving, long process) {
@@ -48,7 +49,8 @@ public record SpeakerReport(
         Optional.empty(),
         CheckReport.NONE,
         Optional.empty(),
-        0);
+        0,
+        Optional.empty());
   }
 
   /**
@@ -66,22 +68,62 @@ public record SpeakerReport(
 
   public SpeakerReport thatIsUnreachable() {
     return new SpeakerReport(
-        node, memberId, links, leaving, process, true, failure, checks, nodeRules, boot);
+        node,
+        memberId,
+        links,
+        leaving,
+        process,
+        true,
+        failure,
+        checks,
+        nodeRules,
+        boot,
+        carrierLoss);
   }
 
   public SpeakerReport withChecks(Optional<NodeFailure> own, CheckReport others) {
     return new SpeakerReport(
-        node, memberId, links, leaving, process, unreachable, own, others, nodeRules, boot);
+        node,
+        memberId,
+        links,
+        leaving,
+        process,
+        unreachable,
+        own,
+        others,
+        nodeRules,
+        boot,
+        carrierLoss);
   }
 
   public SpeakerReport withNodeRules(Optional<NodeRulesStatus> status) {
     return new SpeakerReport(
-        node, memberId, links, leaving, process, unreachable, failure, checks, status, boot);
+        node,
+        memberId,
+        links,
+        leaving,
+        process,
+        unreachable,
+        failure,
+        checks,
+        status,
+        boot,
+        carrierLoss);
   }
 
   public SpeakerReport withBoot(long next) {
     return new SpeakerReport(
-        node, memberId, links, leaving, process, unreachable, failure, checks, nodeRules, next);
+        node,
+        memberId,
+        links,
+        leaving,
+        process,
+        unreachable,
+        failure,
+        checks,
+        nodeRules,
+        next,
+        carrierLoss);
   }
 
   /**
@@ -100,5 +142,20 @@ public record SpeakerReport(
    */
   public List<RingReport> rings() {
     return nodeRules.map(NodeRulesStatus::rings).orElse(List.of());
+  }
+
+  public SpeakerReport withCarrierLoss(Optional<CarrierLoss> last) {
+    return new SpeakerReport(
+        node,
+        memberId,
+        links,
+        leaving,
+        process,
+        unreachable,
+        failure,
+        checks,
+        nodeRules,
+        boot,
+        last);
   }
 }

@@ -72,10 +72,13 @@ final class MoveExplanations {
     }
     // After a takeover, report that the former owner stopped responding even if it still looks
     // healthy here. A standby detects a dead owner seconds before the allocator does.
+    // The former owner may no longer be eligible only because its pods were marked during its
+    // silence.
     if (claimed
         && (!gate.isReachable(former)
+            || address.eligibleNodes().find(former).isEmpty()
             || address.eligibleNodes().bestExceptForPreferences(former).isPresent())) {
-      return "which stopped responding";
+      return MoveCauses.SILENT;
     }
     boolean hasLiveSpeaker = gate.hasSpeaker(former);
     return health.isNotReady(former) && !hasLiveSpeaker

@@ -204,7 +204,7 @@ final class RankedNodes {
   String whyOutranked(String node, boolean hasLiveSpeaker) {
     Optional<EligibleNode> found = find(node);
     if (found.isEmpty()) {
-      return hasLiveSpeaker ? "which may not announce it any more" : "which has no live speaker";
+      return hasLiveSpeaker ? MoveCauses.INELIGIBLE : MoveCauses.NO_SPEAKER;
     }
     EligibleNode eligible = found.get();
     if (eligible.hasBetterAlternative()) {

@@ -19,6 +19,7 @@ import org.junit.platform.suite.api.Suite;
   SilentPodAssumptionsIT.class,
   SilentPodsIT.class,
   UnprobedServicesIT.class,
+  AddressMemoryIT.class,
   OnePodIT.class,
   EndedPodsIT.class,
   ApplicationUpdatesIT.class,

@@ -26,6 +26,7 @@ import io.herald.model.report.TakeoverHarm;
 import io.herald.runtime.Boot;
 import io.herald.speaker.settings.Settings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +68,7 @@ public final class OwnReport {
   private final ClusterState cluster;
   private final long boot = Boot.id();
   private final DebouncedLinks debouncedLinks = new DebouncedLinks();
+  private final CarrierLosses carrierLosses = new CarrierLosses();
   private List<Link> links = List.of();
   private NodeChecks.Outcome checks = NodeChecks.Outcome.NONE;
   private Optional<MemberId> runningMemberId = Optional.empty();
@@ -124,6 +126,7 @@ public final class OwnReport {
 
   private Behavior<Command> onLinks(LinksChanged changed) {
     links = changed.links();
+    carrierLosses.update(links, Instant.now());
     if (!debouncedLinks.isWaiting()) {
       lossCutsConnections =
           TakeoverHarm.cutsAnyOf(node, cluster.plan(), cluster.speakers(), cluster.nodes()::mayRun);
@@ -187,6 +190,7 @@ public final class OwnReport {
   private SpeakerReport report(MemberId memberId, List<Link> reported) {
     return new SpeakerReport(node, memberId, reported, leaving, heartbeat.process())
         .withBoot(boot)
+        .withCarrierLoss(carrierLosses.last())
         .withChecks(checks.failure(), checks.report())
         .withNodeRules(nodeRules.map(NodeRules::status));
   }

@@ -8,7 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.PoolUsage;
-import io.herald.allocator.report.Move;
+import io.herald.model.api.Move;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.config.NetworkState;
 import io.herald.model.json.Records;

@@ -1,5 +1,6 @@
 package io.herald.speaker.metrics;
 
+import io.herald.model.api.AddressBook;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.ClusterListener;
 import io.herald.model.api.ConfigurationMemory;
@@ -153,6 +154,16 @@ public final class ApiTraffic {
     @Override
     public CompletionStage<PasswordAnswer> readPassword(String secret) {
       return api.readPassword(secret);
+    }
+
+    @Override
+    public CompletionStage<Optional<AddressBook>> readAddressBook() {
+      return api.readAddressBook();
+    }
+
+    @Override
+    public void store(AddressBook book) {
+      api.store(book);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.herald.speaker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.model.api.AddressBook;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.ClusterListener;
 import io.herald.model.api.ConfigurationReport;
@@ -244,6 +245,14 @@ class ApiTrafficTest {
     public CompletionStage<PasswordAnswer> readPassword(String secret) {
       return CompletableFuture.completedFuture(PasswordAnswer.NO_RESPONSE);
     }
+
+    @Override
+    public CompletionStage<Optional<AddressBook>> readAddressBook() {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    @Override
+    public void store(AddressBook book) {}
 
     @Override
     public CompletionStage<ExtrasAnswer> readExtras() {

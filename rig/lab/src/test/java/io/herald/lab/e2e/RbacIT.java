@@ -30,9 +30,8 @@ class RbacIT {
               new Grant(Cluster.HERALD, "apps", "daemonsets", "list", ""),
               "whether another speaker follows where one ends: RoutedServicesIT"),
           Map.entry(
-              new Grant(Cluster.HERALD, "", "secrets", "create", ""),
+              new Grant(Cluster.HERALD, "", "secrets", "get", "herald-speakers"),
               "the speakers' key, on the real cluster; here it comes from a folder"),
-          Map.entry(new Grant(Cluster.HERALD, "", "secrets", "get", "herald-speakers"), "the same"),
           Map.entry(
               new Grant(Cluster.HERALD, "", "secrets", "update", "herald-speakers"),
               "the speakers' next key, after three months: SharedKeySecretTest"),

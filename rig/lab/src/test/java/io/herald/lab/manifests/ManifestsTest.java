@@ -200,7 +200,8 @@ final class ManifestsTest {
               assertThat(rule.getApiGroups()).doesNotContain("*");
               if (rule.getResources().contains("secrets") && !rule.getVerbs().equals(CREATE)) {
                 assertThat(rule.getResourceNames())
-                    .containsExactly("herald-speakers", "herald-token");
+                    .isNotEmpty()
+                    .isSubsetOf("herald-speakers", "herald-token", "herald-addresses");
               }
             });
   }

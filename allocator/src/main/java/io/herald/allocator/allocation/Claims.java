@@ -1,0 +1,75 @@
+package io.herald.allocator.allocation;
+
+import io.herald.model.api.AddressClaim;
+import io.herald.model.config.AddressPool;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.LastAddresses;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The claims of Services to addresses that they do not have, for one allocation pass. A Service
+ * prefers these addresses to any other. A claim has one of three sources:
+ *
+ * <ol>
+ *   <li>An operator's reservation on a pool. Nobody else gets such an address.
+ *   <li>The {@link ClaimBook}, after a deletion or a change of the pools.
+ *   <li>The Service's own annotation, as after a restore from a backup.
+ * </ol>
+ *
+ * <p>The last two are soft. Others get such an address if they request it or if nothing else is
+ * free, so these claims never make a Service wait.
+ */
+final class Claims {
+  private final Map<IpAddress, ServiceKey> reservations = new HashMap<>();
+  private final Map<ServiceKey, List<IpAddress>> reserved = new HashMap<>();
+  private final Map<ServiceKey, AddressClaim> remembered;
+
+  Claims(List<AddressPool> pools, Map<ServiceKey, AddressClaim> remembered) {
+    this.remembered = remembered;
+    pools.forEach(pool -> reservations.putAll(pool.reservations()));
+    reservations.forEach(
+        (address, service) ->
+            reserved.computeIfAbsent(service, unused -> new ArrayList<>()).add(address));
+  }
+
+  /** Returns the addresses that a Service prefers, the best first. */
+  List<IpAddress> preferred(Service service) {
+    return Stream.concat(
+            reserved.getOrDefault(service.key(), List.of()).stream().sorted(),
+            former(service).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the addresses that a Service, or an earlier one of its name, had before. */
+  List<IpAddress> former(Service service) {
+    return Stream.concat(
+            Stream.ofNullable(remembered.get(service.key()))
+                .flatMap(claim -> claim.addresses().stream()),
+            LastAddresses.of(service).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the addresses that a change of the pools has just taken from a Service, if any. */
+  Optional<List<IpAddress>> displaced(ServiceKey service) {
+    return Optional.ofNullable(remembered.get(service))
+        .filter(claim -> claim.kind() == AddressClaim.Kind.DISPLACED)
+        .map(AddressClaim::addresses);
+  }
+
+  Stream<IpAddress> allRemembered() {
+    return remembered.values().stream().flatMap(claim -> claim.addresses().stream());
+  }
+
+  Optional<ServiceKey> reservedFor(IpAddress address) {
+    return Optional.ofNullable(reservations.get(address));
+  }
+}

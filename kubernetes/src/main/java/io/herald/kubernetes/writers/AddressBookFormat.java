@@ -1,0 +1,143 @@
+package io.herald.kubernetes.writers;
+
+import static io.herald.model.json.Json.field;
+
+import com.google.gson.JsonObject;
+import io.herald.model.api.AddressClaim;
+import io.herald.model.api.Move;
+import io.herald.model.json.Json;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceKey;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * Converts the two parts of an address book to and from the values of a Secret, which are
+ * compressed JSON in base64.
+ */
+final class AddressBookFormat {
+  static final String CLAIMS = "claims.json.gz";
+  static final String MOVES = "moves.json.gz";
+
+  /**
+   * The most moves that are stored, so that the Secret stays below its limit of 1 MiB. Addresses
+   * that moved together count as one.
+   */
+  static final int MAX_MOVES = 5000;
+
+  private AddressBookFormat() {}
+
+  static String writeClaims(Map<ServiceKey, AddressClaim> claims) {
+    return pack(
+        Json.object(
+            field(
+                "claims",
+                Json.array(
+                    new TreeMap<>(claims).entrySet(),
+                    entry ->
+                        Json.object(
+                            field("service", entry.getKey().toString()),
+                            field(
+                                "addresses",
+                                Json.array(entry.getValue().addresses(), IpAddress::toString)),
+                            field("since", entry.getValue().since().toString()),
+                            field("kind", entry.getValue().kind().name()))))));
+  }
+
+  static Map<ServiceKey, AddressClaim> readClaims(String value) {
+    Map<ServiceKey, AddressClaim> claims = new HashMap<>();
+    for (JsonObject claim : Json.objects(unpack(value), "claims")) {
+      claims.put(
+          ServiceKey.parse(Json.text(claim, "service")),
+          new AddressClaim(
+              addresses(claim),
+              Instant.parse(Json.text(claim, "since")),
+              AddressClaim.Kind.valueOf(Json.text(claim, "kind"))));
+    }
+    return claims;
+  }
+
+  static String writeMoves(Map<IpAddress, List<Move>> moves) {
+    Map<Move, TreeSet<IpAddress>> together = new HashMap<>();
+    moves.forEach(
+        (address, all) ->
+            all.forEach(
+                move -> together.computeIfAbsent(move, unused -> new TreeSet<>()).add(address)));
+    List<Move> newest =
+        together.keySet().stream()
+            .sorted(Comparator.comparing(Move::at).reversed())
+            .limit(MAX_MOVES)
+            .toList();
+    return pack(
+        Json.object(
+            field(
+                "moves",
+                Json.array(
+                    newest,
+                    move ->
+                        Json.object(
+                            field("at", move.at().toString()),
+                            field("from", move.from()),
+                            field("to", move.to()),
+                            field("reason", move.reason()),
+                            field(
+                                "addresses",
+                                Json.array(together.get(move), IpAddress::toString)))))));
+  }
+
+  static Map<IpAddress, List<Move>> readMoves(String value) {
+    Map<IpAddress, List<Move>> moves = new HashMap<>();
+    for (JsonObject stored : Json.objects(unpack(value), "moves")) {
+      Move move =
+          new Move(
+              Json.text(stored, "from"),
+              Json.text(stored, "to"),
+              Instant.parse(Json.text(stored, "at")),
+              Json.text(stored, "reason"));
+      addresses(stored)
+          .forEach(
+              address -> moves.computeIfAbsent(address, unused -> new ArrayList<>()).add(move));
+    }
+    return moves;
+  }
+
+  private static List<IpAddress> addresses(JsonObject object) {
+    return Json.texts(object, "addresses").stream().map(IpAddress::parse).toList();
+  }
+
+  private static String pack(JsonObject json) {
+    var bytes = new ByteArrayOutputStream();
+    try (var gzip = new GZIPOutputStream(bytes)) {
+      gzip.write(json.toString().getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  }
+
+  private static JsonObject unpack(String value) {
+    if (value.isEmpty()) {
+      return new JsonObject();
+    }
+    try (var gzip =
+        new GZIPInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(value)))) {
+      return Json.parse(new String(gzip.readAllBytes(), StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
