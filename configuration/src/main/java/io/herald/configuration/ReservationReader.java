@@ -3,7 +3,6 @@ package io.herald.configuration;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpAddress;
-import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,9 +26,9 @@ final class ReservationReader {
 
   private ReservationReader() {}
 
-  static Map<IpAddress, ServiceKey> read(
+  static Map<IpAddress, String> read(
       ResourceSource source, AddressPool pool, Consumer<ConfigurationProblem> problems) {
-    Map<IpAddress, ServiceKey> reservations = new HashMap<>();
+    Map<IpAddress, String> reservations = new HashMap<>();
     List<ConfigurationProblem> found = new ArrayList<>();
     for (String line : source.reservations().split("[,\\n]", -1)) {
       String entry = line.strip();
@@ -51,7 +50,7 @@ final class ReservationReader {
 
   /** Adds an entry to the reservations, or returns what is wrong with it. */
   private static Optional<Mistake> add(
-      String entry, AddressPool pool, Map<IpAddress, ServiceKey> reservations) {
+      String entry, AddressPool pool, Map<IpAddress, String> reservations) {
     String[] sides = entry.split("=", -1);
     Optional<IpAddress> address = IpAddress.tryParse(sides[0].strip());
     if (sides.length != 2 || address.isEmpty() || !SERVICE.matcher(sides[1].strip()).matches()) {
@@ -63,7 +62,7 @@ final class ReservationReader {
               "names an address that this pool does not give out",
               "reserve an address of spec.addresses, or annotate the pool that has this one"));
     }
-    ServiceKey service = ServiceKey.parse(sides[1].strip());
+    String service = sides[1].strip();
     return Optional.ofNullable(reservations.putIfAbsent(address.get(), service))
         .filter(first -> !first.equals(service))
         .map(

@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
-import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.Pools;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,12 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReservationReaderTest {
-  private static final Map<IpAddress, ServiceKey> WEB =
-      Map.of(IpAddress.parse("10.0.0.1"), ServiceKey.parse("shop/web"));
+  private static final Map<IpAddress, String> WEB = Map.of(IpAddress.parse("10.0.0.1"), "shop/web");
 
   private final List<ConfigurationProblem> problems = new ArrayList<>();
 
-  private Map<IpAddress, ServiceKey> read(String text) {
+  private Map<IpAddress, String> read(String text) {
     var ref = new ObjectRef("metallb.io/v1beta1", "IPAddressPool", "herald", "lan", "");
     var source = new ResourceSource(ref, Map.of(), new JsonObject(), false).withReservations(text);
     return ReservationReader.read(source, Pools.pool("lan", "10.0.0.0/29"), problems::add);

@@ -107,11 +107,13 @@ final class AddressTable {
   private final Map<IpAddress, ServiceKey> settled;
 
   private final Set<ServiceKey> disturbed = new HashSet<>();
-  private final Claims claims;
+  private final ServiceClaims claims;
   private boolean hasSearched;
 
   AddressTable(
-      Map<IpAddress, Occupant> quarantined, Map<IpAddress, ServiceKey> settled, Claims claims) {
+      Map<IpAddress, Occupant> quarantined,
+      Map<IpAddress, ServiceKey> settled,
+      ServiceClaims claims) {
     this.claims = claims;
     this.settled = settled;
     this.quarantined = quarantined;
@@ -150,7 +152,7 @@ final class AddressTable {
     }
   }
 
-  Claims claims() {
+  ServiceClaims claims() {
     return claims;
   }
 

@@ -75,7 +75,9 @@ final class AllocationPass {
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
     table =
         new AddressTable(
-            settings.quarantined(), settled, new Claims(configuration.pools(), settings.claims()));
+            settings.quarantined(),
+            settled,
+            new ServiceClaims(configuration.pools(), settings.claims()));
     chooser =
         new AddressChooser(pools, snapshot, table, previous.allocations(), settings.namespace());
     events = new EventRecorder(previous.publishedEvents(), settings.node());

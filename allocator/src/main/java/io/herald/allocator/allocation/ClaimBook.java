@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Remembers the addresses of deleted Services, and those that a change of the pools has taken.
- * {@link Claims} gives them back. Not thread-safe.
+ * {@link ServiceClaims} gives them back. Not thread-safe.
  */
 public final class ClaimBook {
   /**

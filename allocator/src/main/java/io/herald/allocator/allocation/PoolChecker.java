@@ -28,7 +28,7 @@ final class PoolChecker {
     this.pools = new PoolIndex(pools, snapshot.namespaceLabels());
     this.service = service;
     request = Request.of(service).withPrefixes(this.pools, service);
-    table = new AddressTable(quarantined, Map.of(), new Claims(pools, Map.of()));
+    table = new AddressTable(quarantined, Map.of(), new ServiceClaims(pools, Map.of()));
     held.forEach(
         (key, addresses) -> {
           Service holder = snapshot.services().get(key);
@@ -58,7 +58,7 @@ final class PoolChecker {
       return Optional.of("its serviceAllocation does not allow this Service");
     }
     if (!pool.autoAssign()
-        && !pool.reservations().containsValue(service.key())
+        && !pool.reservations().containsValue(service.key().toString())
         && request.pool().isEmpty()
         && request.addresses().isEmpty()) {
       return Optional.of("it has autoAssign: false, and the Service does not ask for it");

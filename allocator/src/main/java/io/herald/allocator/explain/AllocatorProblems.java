@@ -64,7 +64,15 @@ public final class AllocatorProblems {
     pass.snapshot()
         .configuration()
         .ifPresent(
-            known -> known.pools().forEach(pool -> reservations.putAll(pool.reservations())));
+            known ->
+                known
+                    .pools()
+                    .forEach(
+                        pool ->
+                            pool.reservations()
+                                .forEach(
+                                    (address, service) ->
+                                        reservations.put(address, ServiceKey.parse(service)))));
     reserved = reservations.keySet().stream().collect(Collectors.groupingBy(reservations::get));
     nodeAddresses = Node.addressesOf(pass.snapshot().nodes().values());
     subnets =

@@ -4,7 +4,6 @@ import io.herald.model.meta.LabelSelector;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
-import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +22,8 @@ import java.util.Set;
  *     one for each IP family
  * @param network how the pool obtains addresses by DHCP or from an advertised IPv6 prefix. The
  *     allocator adds those addresses to {@code ranges}
- * @param reservations the addresses that only one Service may get, each with that Service
+ * @param reservations the addresses that only one Service may get, each with its {@code
+ *     namespace/name}
  */
 public record AddressPool(
     String name,
@@ -34,7 +34,7 @@ public record AddressPool(
     Optional<ServiceAllocation> serviceAllocation,
     List<IpAddress> gateways,
     PoolNetwork network,
-    Map<IpAddress, ServiceKey> reservations) {
+    Map<IpAddress, String> reservations) {
 
   /**
    * The annotation of an IPAddressPool that names its gateways: the routers to which nodes send the
@@ -90,7 +90,7 @@ public record AddressPool(
         reservations);
   }
 
-  public AddressPool withReservations(Map<IpAddress, ServiceKey> others) {
+  public AddressPool withReservations(Map<IpAddress, String> others) {
     return new AddressPool(
         name,
         labels,

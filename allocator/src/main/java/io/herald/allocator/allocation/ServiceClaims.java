@@ -26,14 +26,18 @@ import java.util.stream.Stream;
  * <p>The last two are soft. Others get such an address if they request it or if nothing else is
  * free, so these claims never make a Service wait.
  */
-final class Claims {
+final class ServiceClaims {
   private final Map<IpAddress, ServiceKey> reservations = new HashMap<>();
   private final Map<ServiceKey, List<IpAddress>> reserved = new HashMap<>();
   private final Map<ServiceKey, AddressClaim> remembered;
 
-  Claims(List<AddressPool> pools, Map<ServiceKey, AddressClaim> remembered) {
+  ServiceClaims(List<AddressPool> pools, Map<ServiceKey, AddressClaim> remembered) {
     this.remembered = remembered;
-    pools.forEach(pool -> reservations.putAll(pool.reservations()));
+    pools.forEach(
+        pool ->
+            pool.reservations()
+                .forEach(
+                    (address, service) -> reservations.put(address, ServiceKey.parse(service))));
     reservations.forEach(
         (address, service) ->
             reserved.computeIfAbsent(service, unused -> new ArrayList<>()).add(address));

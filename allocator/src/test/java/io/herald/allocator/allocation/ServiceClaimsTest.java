@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests how an address remembers its Service: after a deletion, after a mistake in a pool, and by a
  * reservation.
  */
-class ClaimsTest {
+class ServiceClaimsTest {
   private static final AddressPool LAN = pool("lan", "10.0.0.1-10.0.0.4");
   private static final String REQUEST = "metallb.io/loadBalancerIPs";
 
@@ -29,7 +29,7 @@ class ClaimsTest {
       Apiserver.with(LAN)
           .apply(service("a").created(1), service("b").created(2), service("c").created(3));
 
-  ClaimsTest() {
+  ServiceClaimsTest() {
     settle();
     api.events.clear();
   }
@@ -46,7 +46,7 @@ class ClaimsTest {
   }
 
   private static AddressPool reserving(AddressPool pool, String address, String service) {
-    return pool.withReservations(Map.of(IpAddress.parse(address), ServiceKey.parse(service)));
+    return pool.withReservations(Map.of(IpAddress.parse(address), service));
   }
 
   @ParameterizedTest
