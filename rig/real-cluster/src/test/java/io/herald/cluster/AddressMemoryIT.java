@@ -9,10 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that an address remembers its Service and its moves. Each test has its own addresses,
- * because claims outlast a test.
- */
+/** Tests that an address remembers its Service and its moves. */
 @OnCluster(installed = false)
 class AddressMemoryIT extends TrafficFixture {
   private static final String REQUEST = " --overwrite metallb.io/loadBalancerIPs=";

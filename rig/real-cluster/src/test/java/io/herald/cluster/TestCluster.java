@@ -84,6 +84,8 @@ public final class TestCluster implements AutoCloseable {
 
   /** Removes the Services, workloads and pools of an earlier test. */
   void clean() {
+    var remembered = new RememberedAddresses(this);
+    remembered.release();
     api.list(SERVICES).stream()
         .map(service -> Json.text(service, "metadata", "name"))
         // Pods find the API server through this Service.
@@ -97,6 +99,7 @@ public final class TestCluster implements AutoCloseable {
     }
     api.delete("/api/v1/namespaces/herald-system/configmaps/config");
     deletePods();
+    remembered.forget();
   }
 
   /** Terminating pods would serve the next test's Service of the same name, and then exit. */
@@ -410,7 +413,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Waits until the pods are removed, because the DaemonSet counts them as ready until then. */
-  private void deleteSpeakers() {
+  void deleteSpeakers() {
     kubectl(
         "-n herald-system delete pods -l app.kubernetes.io/name=herald"
             + " --field-selector=status.phase=Running"

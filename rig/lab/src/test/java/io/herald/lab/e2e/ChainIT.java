@@ -42,13 +42,15 @@ class ChainIT {
     kubectl("apply", "-f", SAMPLES + "config.yaml");
     kubectl("apply", "-f", SAMPLES + "nginx-service.yaml");
 
-    assertThat(cluster.serve("nginx")).isEqualTo("192.168.1.210");
-    assertThat(cluster.expect().awaitPage("192.168.1.210", Cluster.PORT)).contains("nginx");
-    assertThat(cluster.eventMessage("nginx", "IPAllocated")).contains("192.168.1.210");
-    var announcer = cluster.assertOneAnswerer("192.168.1.210");
+    // The pool's first addresses may be remembered for the Services of earlier tests.
+    var address = cluster.serve("nginx");
+    assertThat(address).isBetween("192.168.1.210", "192.168.1.220");
+    assertThat(cluster.expect().awaitPage(address, Cluster.PORT)).contains("nginx");
+    assertThat(cluster.eventMessage("nginx", "IPAllocated")).contains(address);
+    var announcer = cluster.assertOneAnswerer(address);
     assertThat(cluster.eventMessage("nginx", "nodeAssigned")).contains(announcer.name());
     assertThat(kubectl("describe", "svc", "nginx"))
-        .containsPattern("LoadBalancer Ingress: +192\\.168\\.1\\.210")
+        .containsPattern("LoadBalancer Ingress: +" + address)
         .contains("IPAllocated", "nodeAssigned");
   }
 
