@@ -285,7 +285,7 @@ class ChainIT {
     var address = "192.168.1.210";
     try {
       cluster.lab().nodes().forEach(node -> bind(node, "add", address, "1"));
-      cluster.configure(Cluster.service("ipvs"));
+      cluster.configure(Cluster.service("ipvs", "loadBalancerIP: " + address));
 
       assertThat(cluster.serve("ipvs")).isEqualTo(address);
       cluster.assertOneAnswerer(address);
