@@ -35,6 +35,9 @@ spec:
         - name: Addresses
           type: string
           jsonPath: .spec.addresses
+        - name: Valid
+          type: string
+          jsonPath: .status.valid
         - name: DHCP Subnet
           type: string
           jsonPath: .status.network.subnet
@@ -317,6 +320,10 @@ spec:
                             description: A number that grows with each change of the lease.
                             type: integer
                             format: int64
+                valid:
+                  description: False while the pool has the condition Valid, which names the error. Otherwise True.
+                  type: string
+                  default: "True"
                 conditions:
                   description: Each is there only while something is wrong, and says what. Valid is False while Herald cannot use the object as it is, WarningsAbsent while it can, but part of it has no effect.
                   type: array

@@ -30,6 +30,12 @@ final class ObjectConditions {
   static final String VALID = "Valid";
   static final String WARNINGS_ABSENT = "WarningsAbsent";
 
+  /**
+   * The field of a pool's status that {@code kubectl get} shows. The CRD gives it the default True,
+   * so a valid pool needs no write for it.
+   */
+  private static final String COLUMN = "valid";
+
   private ObjectConditions() {}
 
   /**
@@ -73,9 +79,18 @@ final class ObjectConditions {
               .collect(Collectors.partitioningBy(ConfigurationProblem::isError));
       set(next, VALID, "ConfigurationError", found.get(true));
       set(next, WARNINGS_ABSENT, "ConfigurationWarning", found.get(false));
-      if (!next.equals(conditions)) {
+      boolean invalidPool =
+          found.getOrDefault(true, List.of()).stream()
+              .anyMatch(problem -> problem.object().kind().equals("IPAddressPool"));
+      boolean shownInvalid = Json.text(before, COLUMN).equals("False");
+      // An older CRD drops the column's field, so a missing field alone causes no write.
+      if (!next.equals(conditions) || (before.has(COLUMN) && shownInvalid != invalidPool)) {
         JsonArray written = next.isEmpty() ? null : Conditions.write(next, before, now);
-        patches.add(new Patch(name, object(field("status", object(field("conditions", written))))));
+        JsonObject status = object(field("conditions", written));
+        if (invalidPool || shownInvalid) {
+          status.addProperty(COLUMN, invalidPool ? "False" : "True");
+        }
+        patches.add(new Patch(name, object(field("status", status))));
       }
     }
     return patches;

@@ -82,6 +82,10 @@ class ObjectConditionsTest {
     return status != null && status.has("conditions") ? status.get("conditions").toString() : "";
   }
 
+  private String column(String pool) {
+    return Json.text(server.get(Objects.POOLS + pool).getAsJsonObject("status"), "valid");
+  }
+
   private long writesTo(String plural) {
     return server.count("PATCH", plural);
   }
@@ -140,9 +144,11 @@ class ObjectConditionsTest {
           .contains("\"type\":\"Valid\"", "\"status\":\"False\"")
           .contains("spec.addresses[0]: overlaps", "IPAddressPool herald-system/a; leave");
       assertThat(conditions("a")).isEmpty();
+      assertThat(column("b")).isEqualTo("False");
 
       writer.report(report());
       await().until(() -> conditions("b").isEmpty());
+      assertThat(column("b")).isEqualTo("True");
     }
     assertThat(writesTo("ipaddresspools")).isEqualTo(2);
     assertThat(server.get(Objects.POOLS + "b").getAsJsonObject("status").get("future"))

@@ -29,7 +29,7 @@ class ManifestsIT {
   private static final Map<String, String> COLUMNS =
       Map.of(
           "IPAddressPool",
-          "AUTO ASSIGN|AVOID BUGGY IPS|ADDRESSES|DHCP SUBNET|IPV6 PREFIX|FREE IPV4|FREE IPV6",
+          "AUTO ASSIGN|AVOID BUGGY IPS|ADDRESSES|VALID|DHCP SUBNET|IPV6 PREFIX|FREE IPV4|FREE IPV6",
           "L2Advertisement",
           "IPADDRESSPOOLS|IPADDRESSPOOL SELECTORS|INTERFACES|NODE SELECTORS",
           "BGPPeer",
