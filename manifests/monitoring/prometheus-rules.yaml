@@ -27,7 +27,9 @@ groups:
             log.
           manual: docs/troubleshooting.md#logs
       - alert: MetalLBAddressPoolExhausted
-        expr: metallb_allocator_addresses_in_use_total >= metallb_allocator_addresses_total > 0
+        expr: >-
+          metallb_allocator_addresses_in_use_total >= metallb_allocator_addresses_total > 0
+          unless herald_pool_dedicated == 1
         for: 1m
         labels:
           severity: critical
@@ -35,10 +37,13 @@ groups:
           summary: Pool {{ $labels.pool }} has no address left
           description: >-
             The next Service that needs an address from pool {{ $labels.pool }} stays pending. Add addresses to the pool, or delete
-            Services that you no longer need.
+            Services that you no longer need. No pool alert fires for a pool whose addresses are all reserved or requested, unless a
+            Service waits for one.
           manual: docs/pools.md#changing-a-pool
       - alert: MetalLBAddressPoolUsage75Percent
-        expr: metallb_allocator_addresses_in_use_total / (metallb_allocator_addresses_total > 0) * 100 > 75
+        expr: >-
+          metallb_allocator_addresses_in_use_total / (metallb_allocator_addresses_total > 0) * 100 > 75
+          unless herald_pool_dedicated == 1
         labels:
           severity: info
         annotations:
@@ -46,7 +51,9 @@ groups:
           description: More than 75 % of the pool is in use. Add addresses to the pool, or delete Services that you no longer need.
           manual: docs/pools.md#changing-a-pool
       - alert: MetalLBAddressPoolUsage85Percent
-        expr: metallb_allocator_addresses_in_use_total / (metallb_allocator_addresses_total > 0) * 100 > 85
+        expr: >-
+          metallb_allocator_addresses_in_use_total / (metallb_allocator_addresses_total > 0) * 100 > 85
+          unless herald_pool_dedicated == 1
         labels:
           severity: warning
         annotations:
@@ -54,7 +61,9 @@ groups:
           description: More than 85 % of the pool is in use. Add addresses to the pool, or delete Services that you no longer need.
           manual: docs/pools.md#changing-a-pool
       - alert: MetalLBAddressPoolUsage95Percent
-        expr: metallb_allocator_addresses_in_use_total / (metallb_allocator_addresses_total > 0) * 100 > 95
+        expr: >-
+          metallb_allocator_addresses_in_use_total / (metallb_allocator_addresses_total > 0) * 100 > 95
+          unless herald_pool_dedicated == 1
         labels:
           severity: critical
         annotations:
@@ -73,7 +82,9 @@ groups:
             and check the router.
           manual: docs/troubleshooting.md#bgp
       - alert: HeraldAddressPoolFillsUp
-        expr: herald_pool_exhaustion_seconds < 86400
+        expr: >-
+          herald_pool_exhaustion_seconds < 86400
+          unless herald_pool_dedicated == 1
         for: 15m
         labels:
           severity: warning

@@ -125,6 +125,7 @@ function describeCluster(cluster) {
     addresses: addresses(cluster, all),
     problems: cluster.problems,
     pools: list(allocator && allocator.pools),
+    ranges: list(allocator && allocator.ranges),
     moves: list(allocator && allocator.moves),
   };
 }

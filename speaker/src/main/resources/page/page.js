@@ -31,6 +31,11 @@ function usage(used, free) {
     `${used} in use, ${free > 1e6 ? 'plenty' : free} free`, bar(used, used + free, free === 0 ? 'full' : ''));
 }
 
+/** Joins the first items of a list that has the given length, and says how many are missing. */
+function partOf(items, length) {
+  return items.join(', ') + (length > items.length ? ` and ${length - items.length} more` : '');
+}
+
 function showProblems(found) {
   document.getElementById('problems').hidden = found.length === 0;
   document.getElementById('alert').hidden = found.length === 0;
@@ -65,6 +70,9 @@ function show() {
     usage(pool.assignedIPv4, pool.availableIPv4),
     usage(pool.assignedIPv6, pool.availableIPv6),
   ]);
+  document.getElementById('ranges').hidden = view.ranges.length === 0;
+  fill('ranges', view.ranges, pool =>
+    [pool.pool, partOf(pool.free, pool.freeCount), partOf(pool.reserved, pool.reservedCount)]);
   drawPicture(view.nodes, rows, recent);
 }
 

@@ -1,6 +1,7 @@
 package io.herald.commands;
 
 import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.commands.addresses.AddressesCommand;
 import io.herald.commands.bundle.BundleCommand;
 import io.herald.commands.check.CheckCommand;
 import io.herald.commands.check.ConvertCommand;
@@ -64,6 +65,7 @@ public final class HeraldCommand implements Callable<Integer> {
         .addSubcommand(new InstallCommand())
         .addSubcommand(new UninstallCommand())
         .addSubcommand(new StatusCommand())
+        .addSubcommand(new AddressesCommand())
         .addSubcommand(new ExplainCommand())
         .addSubcommand(new UiCommand())
         .addSubcommand(new DoctorCommand())

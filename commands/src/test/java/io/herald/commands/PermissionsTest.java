@@ -77,6 +77,7 @@ class PermissionsTest {
       strings = {
         "status",
         "doctor",
+        "addresses",
         "explain web",
         "drain n1",
         "move 10.0.0.1 --to n1",

@@ -14,11 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The numbers of assigned and available addresses of a pool. A shared address counts once, and an
- * address that a host on the network uses is not available. Numbers that exceed a {@code long} are
- * {@link Long#MAX_VALUE}.
+ * address that is reserved, or that a host on the network uses, is not available. Numbers that
+ * exceed a {@code long} are {@link Long#MAX_VALUE}.
  */
 public record PoolUsage(
     String pool,
@@ -38,7 +39,10 @@ public record PoolUsage(
    */
   static PoolUsage of(AddressPool pool, Set<IpAddress> inUse, Set<IpAddress> occupied) {
     List<IpAddress> withheld =
-        occupied.stream().filter(address -> !inUse.contains(address)).toList();
+        Stream.concat(occupied.stream(), pool.reservations().keySet().stream())
+            .distinct()
+            .filter(address -> !inUse.contains(address))
+            .toList();
     long ipv4 = count(pool, inUse, IpFamily.IPV4);
     long ipv6 = count(pool, inUse, IpFamily.IPV6);
     return new PoolUsage(

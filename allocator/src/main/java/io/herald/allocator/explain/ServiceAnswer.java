@@ -3,6 +3,7 @@ package io.herald.allocator.explain;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.Service;
+import io.herald.model.state.AllocatorSection.LastMove;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,8 +58,10 @@ public record ServiceAnswer(
    * An address of the Service, with the nodes that may not announce it.
    *
    * @param gateway the gateway for replies from the address; empty if it has none
+   * @param moves the last moves of the address, the newest first
    */
-  public record Address(String address, String gateway, List<Refused> refusals) {}
+  public record Address(
+      String address, String gateway, List<Refused> refusals, List<LastMove> moves) {}
 
   /**
    * A node that may not announce an address, with the reason.

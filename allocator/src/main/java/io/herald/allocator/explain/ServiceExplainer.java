@@ -4,6 +4,7 @@ import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.explain.ServiceAnswer.Eligibility;
 import io.herald.allocator.explain.ServiceAnswer.Reason;
+import io.herald.model.api.Move;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.ProblemCode;
@@ -12,6 +13,7 @@ import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.state.AllocatorSection.LastMove;
 import io.herald.placement.owners.Placement;
 import io.herald.placement.owners.Refusal;
 import io.herald.placement.owners.Unannounced;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -76,11 +79,17 @@ public final class ServiceExplainer {
    * snapshot of that decision.
    */
   public static Optional<ServiceAnswer> explain(DecisionPass pass, ServiceKey key) {
-    return Optional.ofNullable(pass.snapshot().services().get(key))
-        .map(service -> new ServiceExplainer(pass, service).answer());
+    return explain(pass, key, address -> List.of());
   }
 
-  private ServiceAnswer answer() {
+  /** Returns the same together with the last {@code moves} of the Service's addresses. */
+  public static Optional<ServiceAnswer> explain(
+      DecisionPass pass, ServiceKey key, Function<IpAddress, List<Move>> moves) {
+    return Optional.ofNullable(pass.snapshot().services().get(key))
+        .map(service -> new ServiceExplainer(pass, service).answer(moves));
+  }
+
+  private ServiceAnswer answer(Function<IpAddress, List<Move>> moves) {
     ServiceKey key = service.key();
     AllocatorProblems problems = new AllocatorProblems(pass);
     return new ServiceAnswer(
@@ -97,7 +106,7 @@ public final class ServiceExplainer {
             .isPresent(),
         pass.routing().services().contains(key),
         List.copyOf(endpoints().readyNodes()),
-        refusals.keySet().stream().map(this::address).toList(),
+        refusals.keySet().stream().map(address -> address(address, moves.apply(address))).toList(),
         isOnlyRouted()
             ? List.of()
             : pass.snapshot().nodes().values().stream().map(this::eligibility).toList(),
@@ -128,7 +137,7 @@ public final class ServiceExplainer {
     return pass.snapshot().endpointsOf(service.key());
   }
 
-  private ServiceAnswer.Address address(IpAddress address) {
+  private ServiceAnswer.Address address(IpAddress address, List<Move> moves) {
     return new ServiceAnswer.Address(
         address.toString(),
         pass.gatewayOf(address),
@@ -139,6 +148,16 @@ public final class ServiceExplainer {
                         entry.getKey(),
                         entry.getValue() != Refusal.NOT_SELECTED,
                         entry.getValue().toString()))
+            .toList(),
+        moves.stream()
+            .map(
+                move ->
+                    new LastMove(
+                        address.toString(),
+                        move.from(),
+                        move.to(),
+                        AddressList.time(move.at()),
+                        move.reason()))
             .toList());
   }
 

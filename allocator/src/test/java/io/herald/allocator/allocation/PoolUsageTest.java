@@ -45,6 +45,16 @@ class PoolUsageTest {
   }
 
   @Test
+  void reservedAddress_isNotAvailable_andCountsOnceWhenInUse() {
+    var reserved = ServiceBuilder.addresses("10.0.0.1", "10.0.0.2");
+    AddressPool pool =
+        pool("p", "10.0.0.0/30")
+            .withReservations(Map.of(reserved.get(0), "a/b", reserved.get(1), "a/c"));
+    assertThat(usage(pool, "10.0.0.1"))
+        .isEqualTo(new PoolUsage("p", 1, 0, 2, 0, NetworkState.NONE));
+  }
+
+  @Test
   void addressesThatOthersHold_areNotFree() {
     Set<IpAddress> others = Set.copyOf(ServiceBuilder.addresses("10.0.0.1", "10.0.0.2", "9.9.9.9"));
     PoolUsage usage =

@@ -1,5 +1,7 @@
 package io.herald.commands.client;
 
+import io.herald.allocator.explain.AddressList;
+import io.herald.allocator.explain.AddressesAnswer;
 import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.explain.PlacementAnswer;
 import io.herald.allocator.explain.ServiceAnswer;
@@ -20,6 +22,7 @@ import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.locks.LockSupport;
@@ -110,6 +113,18 @@ public final class AllocatorClient {
     return ask("without=" + without, PlacementAnswer.class).answer();
   }
 
+  /** Returns all addresses and free ranges, or empty if the allocator does not list them. */
+  public Optional<AddressesAnswer> reportedAddresses() {
+    return ask("addresses=all", AddressesAnswer.class).answer().filter(AddressesAnswer::complete);
+  }
+
+  /** Returns the addresses and free ranges that follow from the cluster's objects. */
+  public AddressesAnswer estimatedAddresses() throws IOException {
+    note.accept(
+        "the addresses are estimated, and a free one may be remembered, because the allocator has decided nothing yet, cannot be reached, or is too old to list them");
+    return new AddressList(simulate()).answer(address -> List.of());
+  }
+
   private static boolean isBehind(Reply<ServiceAnswer> reply, Predicate<String> isCurrent) {
     return reply.undecided()
         || reply.answer().filter(answer -> !isCurrent.test(answer.version())).isPresent();
@@ -140,6 +155,10 @@ public final class AllocatorClient {
   private DecisionPass estimate() throws IOException {
     note.accept(
         "the allocator's decisions are estimated, because it has made none yet, cannot be reached, or is older than 0.4.0");
+    return simulate();
+  }
+
+  private DecisionPass simulate() throws IOException {
     StateDocument.SpeakerInfo own = speakers.settings();
     String configMap = own.configMap().isEmpty() ? ConfigurationReader.CONFIG_MAP : own.configMap();
     return new AllocatorDecisions(

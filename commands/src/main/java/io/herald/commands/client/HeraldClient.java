@@ -434,6 +434,14 @@ public final class HeraldClient implements AutoCloseable {
     return queryAll(speakers, pod -> new ScrapedMetrics(client.metrics(pod)));
   }
 
+  /** Returns the open connections by address, for each node whose speaker counts them. */
+  public Map<String, Tree> connectionsByAddress(Speakers speakers) throws IOException {
+    Map<String, Tree> byNode = new TreeMap<>();
+    queryAll(speakers, client::connectionsByAddress)
+        .forEach((node, counts) -> counts.ifPresent(found -> byNode.put(node, found)));
+    return byNode;
+  }
+
   /** Returns the Akka cluster as each speaker sees it, by node. */
   public Map<String, Tree> members(Speakers speakers) throws IOException {
     return queryAll(speakers, client::members);

@@ -79,9 +79,9 @@ final class SpeakerClient {
    * only the total, which includes the {@code ignored} addresses.
    */
   OptionalLong connections(SpeakerPod pod, Set<String> ignored) throws AccessException {
-    Tree answer = Tree.parse(get(pod, "/state?section=connectionsByAddress"));
-    if (answer.has("connectionsByAddress")) {
-      Tree counts = answer.at("connectionsByAddress");
+    Optional<Tree> byAddress = connectionsByAddress(pod);
+    if (byAddress.isPresent()) {
+      Tree counts = byAddress.get();
       return OptionalLong.of(
           counts.json().keySet().stream()
               .filter(address -> !ignored.contains(address))
@@ -92,6 +92,14 @@ final class SpeakerClient {
     return total.has("connections")
         ? OptionalLong.of(total.number("connections"))
         : OptionalLong.empty();
+  }
+
+  /** Returns a node's open connections by address, or empty if its speaker cannot count them. */
+  Optional<Tree> connectionsByAddress(SpeakerPod pod) throws AccessException {
+    Tree answer = Tree.parse(get(pod, "/state?section=connectionsByAddress"));
+    return answer.has("connectionsByAddress")
+        ? Optional.of(answer.at("connectionsByAddress"))
+        : Optional.empty();
   }
 
   /**
@@ -110,8 +118,9 @@ final class SpeakerClient {
   /**
    * Requests the allocator's last decision from the speaker that runs it.
    *
-   * @param query selects a Service ({@code namespace=default&service=web}) or the placement of all
-   *     addresses after draining a node ({@code without=node1})
+   * @param query selects a Service ({@code namespace=default&service=web}), the list of addresses
+   *     ({@code addresses=all}) or the placement of all addresses after draining a node ({@code
+   *     without=node1})
    */
   Tree decision(SpeakerPod pod, String query) throws AccessException {
     return Tree.parse(get(pod, "/herald/decision?" + query));

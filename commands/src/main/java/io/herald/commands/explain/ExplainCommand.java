@@ -1,9 +1,11 @@
 package io.herald.commands.explain;
 
+import io.herald.allocator.explain.AddressesAnswer;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.AllocatorClient;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.ApiRecordsOutput;
@@ -23,6 +25,7 @@ import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.state.AllocatorSection;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -43,13 +46,13 @@ import picocli.CommandLine.Parameters;
     description = {
       "Says whether a Service is announced, and where; if not, the reason and what to do.",
       "",
-      "It also lists the Service's addresses with their owners and standbys, and all nodes, with"
+      "It also lists the Service's addresses with their owners, standbys and last five moves, and all nodes, with"
           + " the reason if a node may not announce it. If the Service has no address, it lists all"
           + " pools with the reason why each cannot serve it."
     },
     exitCodeList = {
       "0:the Service is announced",
-      "1:the Service is not announced, or none of its ports leads to a pod",
+      "1:the Service is not announced, none of its ports leads to a pod, or no Service has the address",
       ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -60,7 +63,7 @@ public final class ExplainCommand extends ClusterSubcommand {
 
   @Parameters(
       paramLabel = "SERVICE",
-      description = "service/NAME, svc/NAME, NAME or NAMESPACE/NAME.")
+      description = "service/NAME, svc/NAME, NAME, NAMESPACE/NAME or an address.")
   private String service = "";
 
   @Option(
@@ -73,8 +76,48 @@ public final class ExplainCommand extends ClusterSubcommand {
 
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
-    ServiceKey key = key();
+    Optional<IpAddress> address = IpAddress.tryParse(service);
+    if (address.isEmpty()) {
+      ServiceKey key = key();
+      return explain(key, client, client.speakersAndNodes(), progress);
+    }
     Speakers speakers = client.speakersAndNodes();
+    AllocatorClient allocator = client.allocator(speakers, progress::note);
+    Optional<AddressesAnswer> reported = allocator.reportedAddresses();
+    AddressUse use =
+        AddressUse.of(
+            address.get(), reported.isPresent() ? reported.get() : allocator.estimatedAddresses());
+    if (use.users().isEmpty()) {
+      if (output.isTable()) {
+        printLine(use.message());
+      } else {
+        output.print(
+            out(),
+            Output.row(
+                "address",
+                address.get().toString(),
+                "state",
+                use.state(),
+                "message",
+                use.message()));
+      }
+      return reported.isPresent() ? PROBLEMS : UNKNOWN;
+    }
+    ServiceKey key =
+        use.users().stream()
+            .filter(user -> user.namespace().equals(namespace))
+            .findFirst()
+            .orElse(use.users().get(0));
+    if (use.users().size() > 1) {
+      progress.note(
+          "%d Services share %s; this explains %s"
+              .formatted(use.users().size(), address.get(), key));
+    }
+    return explain(key, client, speakers, progress);
+  }
+
+  private int explain(ServiceKey key, HeraldClient client, Speakers speakers, ProgressLine progress)
+      throws IOException {
     Tree object = read(client, key);
     Service written = StoredCluster.service(object.json());
     ServiceAnswer decision =
@@ -85,6 +128,11 @@ public final class ExplainCommand extends ClusterSubcommand {
     for (IpAddress address : found.ingress()) {
       addresses.add(address(address, found, client, speakers));
     }
+    List<Map<String, Object>> moves =
+        decision.addresses().stream()
+            .flatMap(address -> address.moves().stream())
+            .map(ExplainCommand::move)
+            .toList();
     Optional<String> externalIps = Diagnosis.ofExternalIps(object);
 
     boolean served = decision.ours() || !decision.foreign().isEmpty();
@@ -123,7 +171,7 @@ public final class ExplainCommand extends ClusterSubcommand {
         printLine(probes.sentence());
       }
       if (!speakers.statuses().isAllUnknown()) {
-        List.of(pools, addresses, leases, shares, nodes)
+        List.of(pools, addresses, moves, leases, shares, nodes)
             .forEach(rows -> Output.section(out(), rows));
       }
       apiRecords.print(out());
@@ -147,6 +195,8 @@ public final class ExplainCommand extends ClusterSubcommand {
                   hints,
                   "addresses",
                   addresses,
+                  "moves",
+                  moves,
                   "nodes",
                   nodes,
                   "pools",
@@ -231,6 +281,15 @@ public final class ExplainCommand extends ClusterSubcommand {
       row.put("down", down);
     }
     return row;
+  }
+
+  private static Map<String, Object> move(AllocatorSection.LastMove move) {
+    return Output.row(
+        "address", move.address(),
+        "movedAt", move.at(),
+        "from", move.from(),
+        "to", move.to(),
+        "because", move.reason());
   }
 
   private static Map<String, Object> share(SpreadShares.Share share) {

@@ -8,7 +8,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.explain.AddressList;
 import io.herald.model.api.Move;
+import io.herald.model.config.AddressPool;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.config.NetworkState;
 import io.herald.model.json.Records;
@@ -17,6 +19,7 @@ import io.herald.model.state.AllocatorSection.ObjectProblem;
 import io.herald.model.state.AllocatorSection.UnannouncedAddress;
 import io.herald.model.state.AllocatorSection.UnassignedService;
 import io.herald.model.state.NetworkStateJson;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +31,9 @@ import java.util.function.BiFunction;
  * left out, because it has its own section.
  */
 final class AllocatorFormat {
+  /** How many free ranges and reservations of a pool the live page gets, which polls often. */
+  private static final int SHOWN = 50;
+
   private AllocatorFormat() {}
 
   /**
@@ -46,6 +52,14 @@ final class AllocatorFormat {
       state.addProperty("configured", status.configured());
       state.add("problems", array(status.problems(), AllocatorFormat::problem));
       state.add("pools", array(status.pools(), AllocatorFormat::pool));
+      status
+          .decision()
+          .pass()
+          .ifPresent(
+              pass -> {
+                AddressList list = new AddressList(pass);
+                state.add("ranges", array(list.pools(), pool -> ranges(pool, list.free(pool))));
+              });
       state.add("unassigned", entries(status.unassigned(), UnassignedService::new));
       state.add(
           "unannounced",
@@ -58,6 +72,19 @@ final class AllocatorFormat {
       state.add("cordoned", array(status.decision().cordonedNodes(), node -> node));
     }
     return state;
+  }
+
+  private static JsonElement ranges(AddressPool pool, List<String> free) {
+    return object(
+        field("pool", pool.name()),
+        field("free", array(free.stream().limit(SHOWN).toList(), range -> range)),
+        field("freeCount", free.size()),
+        field(
+            "reserved",
+            array(
+                new TreeMap<>(pool.reservations()).entrySet().stream().limit(SHOWN).toList(),
+                entry -> entry.getKey() + " for " + entry.getValue())),
+        field("reservedCount", pool.reservations().size()));
   }
 
   private static LastMove move(String address, Move move) {

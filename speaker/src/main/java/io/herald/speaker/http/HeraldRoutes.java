@@ -15,6 +15,8 @@ import akka.http.javadsl.server.Route;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
 import com.google.gson.JsonObject;
+import io.herald.allocator.explain.AddressList;
+import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.explain.PlacementAnswer;
 import io.herald.allocator.explain.ServiceExplainer;
 import io.herald.bootstrap.forming.QueuePlace;
@@ -134,22 +136,26 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
 
   /**
    * Serves {@code /herald/decision} from the input of the allocator's last run. With the parameter
-   * {@code service}, the response explains the decisions about that Service. Otherwise it says
-   * where each address belongs, assuming that the node named by the optional parameter {@code
-   * without} is gone. The status is 404 if this speaker's allocator has made no decision or does
-   * not know the Service.
+   * {@code service}, the response explains the decisions about that Service. With {@code
+   * addresses}, it lists all addresses and free ranges. Otherwise it says where each address
+   * belongs, assuming that the node named by the optional parameter {@code without} is gone. The
+   * status is 404 if this speaker's allocator has made no decision or does not know the Service.
    */
   private Route decision(Map<String, String> query) {
-    return state
-        .lastAllocationPass()
+    LastDecision last = state.lastDecision();
+    return last.pass()
         .<Record>flatMap(
             pass ->
                 query.containsKey("service")
                     ? ServiceExplainer.explain(
                         pass,
                         new ServiceKey(
-                            query.getOrDefault("namespace", "default"), query.get("service")))
-                    : Optional.of(PlacementAnswer.of(pass, query.getOrDefault("without", ""))))
+                            query.getOrDefault("namespace", "default"), query.get("service")),
+                        last::moves)
+                    : Optional.of(
+                        query.containsKey("addresses")
+                            ? new AddressList(pass).answer(last::moves)
+                            : PlacementAnswer.of(pass, query.getOrDefault("without", ""))))
         .map(answer -> json(Json.object(Json.field("decision", Records.write(answer)))))
         .orElseGet(() -> complete(StatusCodes.NOT_FOUND));
   }

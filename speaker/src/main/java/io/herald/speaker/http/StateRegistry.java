@@ -1,14 +1,13 @@
 package io.herald.speaker.http;
 
 import com.google.gson.JsonElement;
-import io.herald.allocator.explain.DecisionPass;
+import io.herald.allocator.explain.LastDecision;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.StateSection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,7 +28,7 @@ public final class StateRegistry {
   private final Map<String, Supplier<String>> liveness = new ConcurrentSkipListMap<>();
 
   private final Map<String, Supplier<List<Problem>>> problems = new ConcurrentSkipListMap<>();
-  private volatile Supplier<Optional<DecisionPass>> lastAllocationPass = Optional::empty;
+  private volatile Supplier<LastDecision> lastDecision = () -> LastDecision.NONE;
 
   /**
    * Registers a supplier of problems under the name of the component that detects them. Its
@@ -43,12 +42,12 @@ public final class StateRegistry {
     return problems.values().stream().flatMap(component -> component.get().stream()).toList();
   }
 
-  void lastAllocationPass(Supplier<Optional<DecisionPass>> source) {
-    lastAllocationPass = source;
+  void lastDecision(Supplier<LastDecision> source) {
+    lastDecision = source;
   }
 
-  Optional<DecisionPass> lastAllocationPass() {
-    return lastAllocationPass.get();
+  LastDecision lastDecision() {
+    return lastDecision.get();
   }
 
   public void section(StateSection section, Supplier<JsonElement> value) {

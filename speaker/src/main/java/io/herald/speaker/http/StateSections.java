@@ -139,7 +139,7 @@ public final class StateSections {
       Optional<Wire> wire,
       PeerViews peers) {
     state.section(StateSection.PROBLEMS, () -> write(Problem.summarize(state.problems())));
-    state.lastAllocationPass(() -> speaker.allocator().decision().pass());
+    state.lastDecision(() -> speaker.allocator().decision());
     state.problems("allocator", () -> speaker.allocator().decision().problems());
     state.problems("conflicts", () -> speaker.conflicts(node));
     state.problems(

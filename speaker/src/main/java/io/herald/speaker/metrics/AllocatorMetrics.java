@@ -2,15 +2,19 @@ package io.herald.speaker.metrics;
 
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.explain.AddressList;
+import io.herald.model.config.AddressPool;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.MacAddress;
 import io.herald.placement.owners.Unannounced;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -119,6 +123,15 @@ public final class AllocatorMetrics {
         PoolUsage::pool,
         pool -> pool.network().prefix().orElseThrow());
     registrar.series(
+        Catalogue.POOL_DEDICATED,
+        series -> {
+          AllocatorStatus current = status.get();
+          Set<String> dedicated = dedicatedPools(current);
+          current
+              .pools()
+              .forEach(pool -> series.add(dedicated.contains(pool.pool()) ? 1 : 0, pool.pool()));
+        });
+    registrar.series(
         Catalogue.EXHAUSTION,
         series -> {
           long now = System.nanoTime();
@@ -128,6 +141,13 @@ public final class AllocatorMetrics {
                 .ifPresent(seconds -> series.add(seconds, pool.pool()));
           }
         });
+  }
+
+  private static Set<String> dedicatedPools(AllocatorStatus status) {
+    return status.decision().pass().map(AddressList::new).stream()
+        .flatMap(list -> list.pools().stream().filter(list::isDedicated))
+        .map(AddressPool::name)
+        .collect(Collectors.toSet());
   }
 
   private void ofPools(Metric metric, ToDoubleFunction<PoolUsage> value) {

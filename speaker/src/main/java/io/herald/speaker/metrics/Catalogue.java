@@ -175,6 +175,11 @@ public final class Catalogue {
           "herald_pool_exhaustion_seconds",
           "Seconds until the pool runs out of an IP family at the last hour's rate; absent while usage is not growing",
           "pool");
+  public static final Metric POOL_DEDICATED =
+      ALLOCATOR.gauge(
+          "herald_pool_dedicated",
+          "1 if each address of the pool is reserved or was requested by its Service, and no Service waits for one; otherwise 0",
+          "pool");
   public static final Metric POOL_PREFIX =
       ALLOCATOR.gauge(
           "herald_pool_ipv6_prefix",

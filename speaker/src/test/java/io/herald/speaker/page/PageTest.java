@@ -100,6 +100,8 @@ class PageTest {
         {"holding": true, "term": 3, "problems": [],
          "pools": [{"pool": "lan", "assignedIPv4": 2, "availableIPv4": 9,
                     "assignedIPv6": 1, "availableIPv6": 18446744073709551615}],
+         "ranges": [{"pool": "lan", "free": ["10.0.0.1-10.0.0.4"], "freeCount": 3,
+                     "reserved": ["10.0.0.5 for dns/primary"], "reservedCount": 1}],
          "unassigned": [{"service": "default/wish", "reason": "no available IPs"}],
          "unannounced": [{"address": "fd00:192:168:1::210", "reason": "no node may announce it"}],
          "moves": [{"address": "192.168.1.211", "from": "node-1", "to": "node-2",
@@ -147,6 +149,8 @@ class PageTest {
             "192.168.1.211 shop/" + HOSTILE + " node-2 node-1",
             "fd00:192:168:1::210 default/web nobody –");
     assertThat(browser.text("#pools tbody")).contains("2 in use, 9 free", "1 in use, plenty free");
+    assertThat(browser.text("#ranges tbody"))
+        .contains("10.0.0.1-10.0.0.4 and 2 more", "10.0.0.5 for dns/primary");
     assertThat(browser.text("#moves ol")).contains("192.168.1.211", "node-1 was silent");
     assertThat(browser.text("#problems tbody"))
         .contains("no address: no available IPs", "no node may announce it");

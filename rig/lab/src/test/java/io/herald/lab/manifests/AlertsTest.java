@@ -214,6 +214,14 @@ final class AlertsTest {
         new Scenario("all pods are gone")
             .with("herald_build_info", during(minute -> minute < 5))
             .fires(8, "HeraldNoSpeaker"),
+        running("a pool is full on purpose, and another by accident")
+            .with("herald_pool_exhaustion_seconds{instance=\"n1\", pool=\"a\"}", "0x" + MINUTES)
+            .with("metallb_allocator_addresses_total{instance=\"n1\", pool=\"a\"}", ALWAYS)
+            .with("metallb_allocator_addresses_in_use_total{instance=\"n1\", pool=\"a\"}", ALWAYS)
+            .with("herald_pool_dedicated{instance=\"n1\", pool=\"a\"}", ALWAYS)
+            .with("herald_pool_exhaustion_seconds{instance=\"n1\", pool=\"b\"}", "0x" + MINUTES)
+            .with("herald_pool_dedicated{instance=\"n1\", pool=\"b\"}", "0x" + MINUTES)
+            .fires(16, "HeraldAddressPoolFillsUp"),
         running("an update is stuck")
             .missing("n2", "update", minute -> minute < 2)
             .missing("n2", "speaker", minute -> minute >= 2)
