@@ -61,6 +61,7 @@ class ManualIT {
           entry("curl http://192.168.1.210", "this test asks for the page itself, on the client"),
           entry("ip neighbor ", "ServicesIT asks for the same, on the client"),
           entry("kubectl herald", "OperatorIT, but for the README's"),
+          entry("kubectl -n shop annotate", "AddressMemoryIT renumbers a Service in this way"),
           entry("ln ", "OperatorIT"),
           entry("kubectl apply -f manifests/samples/api-server/", "ApiServerAddressIT"),
           entry("kubectl --server=", "ApiServerAddressIT, on the client"),
