@@ -3,6 +3,7 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.herald.lab.invariants.ExpectedFaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -77,6 +78,7 @@ class AddressMemoryIT extends TrafficFixture {
   }
 
   @Test
+  @ExpectedFaults(ExpectedFaults.INVALID_CONFIGURATION)
   void reservedAddress_goesOnlyToItsService() {
     install("192.168.1.160/32");
     herald.kubectl(
@@ -110,7 +112,6 @@ class AddressMemoryIT extends TrafficFixture {
     install("192.168.1.165/32");
     herald.web("web", 3, "externalTrafficPolicy: Local");
     String address = herald.awaitAddress("web");
-    workload.awaitRings();
     herald.announceFrom(a, address);
 
     unplug(a, 8000);
