@@ -1,46 +1,23 @@
 package io.herald.placement.incremental;
 
 import io.herald.model.net.IpAddress;
-import io.herald.model.plan.Assignment;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.Plan;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds what has changed between two inputs of a pass. */
 public final class Differences {
   private Differences() {}
 
   /** Returns the addresses that only one of the plans has, or whose assignments differ. */
-  @SuppressWarnings("ReferenceEquality") // Most passes keep the plan itself.
   public static Set<IpAddress> between(Plan earlier, Plan later) {
-    Set<IpAddress> changed = new HashSet<>();
-    if (earlier == later) {
-      return changed;
-    }
-    // Both plans are sorted by address, so one walk through them finds all differences.
-    Iterator<Assignment> before = earlier.assignments().values().iterator();
-    Assignment old = next(before);
-    for (Assignment current : later.assignments().values()) {
-      while (old != null && old != current && old.address().compareTo(current.address()) < 0) {
-        changed.add(old.address());
-        old = next(before);
-      }
-      if (old != current && !current.equals(old)) {
-        changed.add(current.address());
-      }
-      if (old != null && old.address().equals(current.address())) {
-        old = next(before);
-      }
-    }
-    for (; old != null; old = next(before)) {
-      changed.add(old.address());
-    }
-    return changed;
+    return later.byAddress().changesSince(earlier.byAddress()).stream()
+        .map(AddressMap.Change::address)
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -67,9 +44,5 @@ public final class Differences {
     return Stream.concat(earlier.stream(), later.stream())
         .filter(element -> earlier.contains(element) != later.contains(element))
         .collect(Collectors.toSet());
-  }
-
-  private static @Nullable Assignment next(Iterator<Assignment> assignments) {
-    return assignments.hasNext() ? assignments.next() : null;
   }
 }

@@ -11,6 +11,7 @@ import io.herald.placement.incremental.AddressIndex;
 import io.herald.placement.incremental.Differences;
 import io.herald.placement.incremental.PassCheck;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -163,10 +163,10 @@ public final class IncrementalPlacement {
         .allMatch(address -> all.assignment(address).equals(part.assignment(address)))) {
       return all;
     }
-    TreeMap<IpAddress, Assignment> assignments = new TreeMap<>(all.assignments());
-    scope.forEach(assignments::remove);
-    assignments.putAll(part.assignments());
-    return new Plan(part.version(), assignments, part.pools());
+    List<Assignment> assignments = new ArrayList<>(all.assignments().values());
+    assignments.removeIf(planned -> scope.contains(planned.address()));
+    assignments.addAll(part.assignments().values());
+    return Plan.of(part.version(), assignments, part.pools());
   }
 
   private static Optional<Candidate> owner(Plan plan, IpAddress address) {
