@@ -194,6 +194,10 @@ public final class AllocatorDecisions {
             event ->
                 switch (event.reason()) {
                   case "IPAllocated" -> "";
+                  case "AddressRenumbered" ->
+                      allocation.warnings().lossReasons().containsKey(service)
+                          ? ""
+                          : event.message();
                   case "ClearAssignment" ->
                       allocation.warnings().lossReasons().getOrDefault(service, event.message());
                   case "AllocationFailed" ->
