@@ -17,7 +17,7 @@ import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.AddressSet;
 import io.herald.model.testing.NeedsRoot;
-import java.nio.charset.StandardCharsets;
+import io.herald.model.testing.TestProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -139,10 +139,8 @@ class LeasedTableIT {
   }
 
   /** Returns the sorted words of a table's listing, without the time that its lease has left. */
-  private static List<String> list(String table) throws Exception {
-    Process nft = new ProcessBuilder("/usr/sbin/nft", "list table " + table).start();
-    String text = new String(nft.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(nft.waitFor()).isZero();
+  private static List<String> list(String table) {
+    String text = TestProcess.of("/usr/sbin/nft", "list table " + table).run().orThrow();
     return Stream.of(text.replaceAll("expires \\w+", "").split("[\\s,]+", -1)).sorted().toList();
   }
 
