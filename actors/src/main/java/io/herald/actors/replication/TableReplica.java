@@ -166,7 +166,12 @@ public record TableReplica<S, E extends AddressEntry>(
             Optional.ofNullable(head.get())
                 .flatMap(known -> Table.join(known, parts.values()))
                 .filter(table -> !last.equals(Optional.of(table)));
-    return new ValueFollower<>(pieces.table(), pieces.decoder(head::set, parts::put), join)
+    return new ValueFollower<>(
+            pieces.table(),
+            pieces.decoder(
+                head::set,
+                (number, part) -> parts.merge(number, part, (old, next) -> next.sharing(old))),
+            join)
         .follow(listener);
   }
 }

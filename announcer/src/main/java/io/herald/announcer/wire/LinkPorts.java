@@ -200,6 +200,9 @@ final class LinkPorts implements AutoCloseable {
    * NDP frames.
    */
   void preferFilter(CaptureFilter newFilter) {
+    if (newFilter.equals(preferredFilter)) {
+      return;
+    }
     preferredFilter = newFilter;
     uncoveredAddresses.clear();
     captureCounts.keySet().stream()

@@ -59,14 +59,14 @@ public record Assignment(
   public static final int MAX_FORMER_OWNERS = 5;
 
   private static final Interner<Assignment> SHARED = new Interner<>();
-  private static final Interner<List<Candidate>> SHARED_FALLBACKS = new Interner<>();
+  private static final Interner<List<Candidate>> SHARED_LISTS = new Interner<>();
 
   /** Copies the collections, and clamps the epoch to the valid range. */
   public Assignment {
     epoch = Math.max(0, Math.min(epoch, Claim.MAX_EPOCH));
     services = Collections.unmodifiableSortedSet(new TreeSet<>(services));
-    candidates = candidates.stream().map(Candidate::shared).toList();
-    fallbacks = fallbacks.isEmpty() ? List.of() : SHARED_FALLBACKS.of(List.copyOf(fallbacks));
+    candidates = SHARED_LISTS.of(candidates.stream().map(Candidate::shared).toList());
+    fallbacks = fallbacks.isEmpty() ? List.of() : SHARED_LISTS.of(List.copyOf(fallbacks));
     formerOwners = List.copyOf(formerOwners);
   }
 

@@ -2,6 +2,7 @@ package io.herald.model.table;
 
 import io.herald.model.net.Hashes;
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.AddressMap;
 import io.herald.model.plan.PlanVersion;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,7 +38,25 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
    *
    * @param version the version of the table that last changed this part
    */
-  public record Part<E>(PlanVersion version, List<E> entries) {}
+  public record Part<E extends AddressEntry>(PlanVersion version, List<E> entries) {
+
+    /**
+     * Returns an equal part that reuses the unchanged entries of an earlier one, so that each
+     * reader finds the changes by comparing identities.
+     */
+    public Part<E> sharing(Part<E> earlier) {
+      AddressMap<E> known = AddressMap.of(earlier.entries, E::address);
+      return new Part<>(
+          version,
+          entries.stream()
+              .map(
+                  entry ->
+                      Optional.ofNullable(known.get(entry.address()))
+                          .filter(entry::equals)
+                          .orElse(entry))
+              .toList());
+    }
+  }
 
   /**
    * Divides the entries by the hash of their addresses into {@link #PARTS} lists, one for each

@@ -182,6 +182,7 @@ class ManualIT {
         written.startsWith("bin/")
             ? written
                 .replace(README_RANGE, RANGE)
+                .replaceAll("192\\.168\\.1\\.2(1\\d)=", "192.168.7.$1=")
                 .replace(README_REGISTRY, "--built --cluster " + herald.cluster().id())
             : written;
     var result = command.startsWith("curl ") ? onNode(command) : terminal.run(exports + command);

@@ -5,14 +5,17 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.plan.AddressSet;
+import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +89,9 @@ public record MovableAddresses(
       Collection<SpeakerReport> reports,
       Plan plan,
       AddressSet addresses) {
+    if (addresses.isEmpty()) {
+      return Optional.empty();
+    }
     Map<String, Link> links = new HashMap<>(Map.of(self, own));
     List<Ring.Peer> peers = new ArrayList<>();
     Set<String> predecessors = new HashSet<>();
@@ -110,11 +116,15 @@ public record MovableAddresses(
         candidate ->
             links.containsKey(candidate.node())
                 && candidate.links().includes(links.get(candidate.node()).name());
-    for (IpAddress address : addresses) {
-      for (Candidate candidate : plan.assignments().get(address).candidates()) {
-        if (isOnSegment.test(candidate)) {
-          return Optional.of(new Segment(address, peers, predecessors, oldSpeakers.isEmpty()));
+    // Thousands of addresses share a few lists of candidates, so each list is tested once.
+    Set<List<Candidate>> tested = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Assignment planned : plan.assignments().values()) {
+      if (!tested.contains(planned.candidates()) && addresses.contains(planned.address())) {
+        if (planned.candidates().stream().anyMatch(isOnSegment)) {
+          return Optional.of(
+              new Segment(planned.address(), peers, predecessors, oldSpeakers.isEmpty()));
         }
+        tested.add(planned.candidates());
       }
     }
     return Optional.empty();
