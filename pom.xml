@@ -880,7 +880,7 @@
     <profile>
       <id>long</id>
       <properties>
-        <it.test>DhcpIT,PrefixIT,UpgradePageIT,WalkThroughsIT,FluxIT,MetalLbChartIT,CiliumIT,io/herald/cluster/MigrationIT</it.test>
+        <it.test>AddressChurnIT,DhcpIT,PrefixIT,UpgradePageIT,WalkThroughsIT,FluxIT,MetalLbChartIT,CiliumIT,io/herald/cluster/MigrationIT</it.test>
       </properties>
       <build>
         <plugins>

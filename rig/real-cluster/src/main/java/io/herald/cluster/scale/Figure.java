@@ -21,6 +21,7 @@ enum Figure {
   PAGE("The live page's data, ms"),
   STATUS("herald status, s"),
   EXPLAIN("herald explain, s"),
+  ADDRESSES("herald addresses, s"),
   DOCTOR("herald doctor, s"),
   POOL_CPU("CPU time for a changed pool, ms"),
   ROLLOUT_CPU("CPU time for a new pod behind up to 300 Services, s"),

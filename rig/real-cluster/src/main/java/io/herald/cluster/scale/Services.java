@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
 final class Services {
   static final String NAMESPACE = "default";
   static final String POOL = "/apis/metallb.io/v1beta1/namespaces/herald-system/ipaddresspools/lan";
-  static final List<String> RANGES = List.of("192.168.64.0/18", "fd00:192:168:1::1:0/112");
+  static final List<String> RANGES =
+      List.of("192.168.64.0/18", "fd00:192:168:1::1:0/112", "fd00:64::/64");
 
   private static final String SERVICES = LightServices.services(NAMESPACE);
   private static final String SLICES = LightServices.slices(NAMESPACE);
@@ -31,7 +32,7 @@ final class Services {
       apiVersion: metallb.io/v1beta1
       kind: IPAddressPool
       metadata: {name: lan, namespace: herald-system}
-      spec: {addresses: ["%s", "%s"], avoidBuggyIPs: true}
+      spec: {addresses: ["%s", "%s", "%s"], avoidBuggyIPs: true}
       ---
       apiVersion: metallb.io/v1beta1
       kind: L2Advertisement

@@ -202,6 +202,7 @@ final class Turn {
     // The first command after a build also writes the archive of its classes.
     herald("status");
     put(Figure.STATUS, herald("status"));
+    put(Figure.ADDRESSES, herald("addresses"));
     put(Figure.EXPLAIN, herald("explain", services.balancers().get(0)));
     put(Figure.DOCTOR, herald("doctor"));
   }
