@@ -26,6 +26,7 @@
     <module>datapath</module>
     <module>kubernetes</module>
     <module>cluster-bootstrap</module>
+    <module>cluster-view</module>
     <module>speaker</module>
     <module>commands</module>
     <module>image</module>
@@ -162,6 +163,11 @@
       <dependency>
         <groupId>io.herald</groupId>
         <artifactId>herald-packets</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-cluster-view</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

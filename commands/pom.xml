@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
+      <artifactId>herald-cluster-view</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
       <artifactId>herald-speaker</artifactId>
     </dependency>
     <dependency>

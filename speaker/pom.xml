@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
+      <artifactId>herald-cluster-view</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
       <artifactId>herald-allocator</artifactId>
     </dependency>
     <dependency>

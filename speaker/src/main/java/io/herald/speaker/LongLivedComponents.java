@@ -37,7 +37,7 @@ import io.herald.speaker.metrics.DhcpMetrics;
 import io.herald.speaker.metrics.SpeakerState;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.startup.TrialReplica;
-import io.herald.speaker.status.ReplacedSpeakers;
+import io.herald.view.ReplacedSpeakers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -223,7 +223,7 @@ class TimingRulesTest {
             constant("datapath.local.GatewayTable.LEASE"),
             "The gateway rules work for as long as a stand-in attracts traffic to their node."),
         before(
-            killedAfter("livenessProbe").plus(constant("speaker.status.SpeakerPod.START_TIME")),
+            killedAfter("livenessProbe").plus(constant("view.SpeakerPod.START_TIME")),
             constant("health.liveness.NodeState.MAX_STAND_IN"),
             "A stand-in lasts until the kubelet has killed a hung speaker and a new one runs."));
   }

@@ -1,7 +1,7 @@
 package io.herald.commands.addresses;
 
-import io.herald.allocator.explain.AddressesAnswer;
 import io.herald.allocator.explain.AddressesAnswer.Entry;
+import io.herald.allocator.explain.AddressesAnswer;
 import io.herald.commands.addresses.AddressRows.Announcement;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
@@ -12,9 +12,9 @@ import io.herald.commands.client.HeraldClient;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
-import io.herald.speaker.status.SpeakerStatuses;
-import io.herald.speaker.status.SpeakerView;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.SpeakerStatuses;
+import io.herald.view.SpeakerView;
+import io.herald.view.Speakers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import io.herald.bootstrap.keys.TokenSecret;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
-import io.herald.speaker.status.SpeakerPod;
+import io.herald.view.SpeakerPod;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.herald.commands.doctor;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

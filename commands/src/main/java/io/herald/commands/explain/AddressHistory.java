@@ -5,7 +5,7 @@ import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.AllocatorSection;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;

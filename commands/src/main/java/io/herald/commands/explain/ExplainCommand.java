@@ -26,7 +26,7 @@ import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.AllocatorSection;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.herald.commands.explain;
 
-import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.allocator.explain.ServiceAnswer.Eligibility;
+import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Service;
-import io.herald.speaker.status.DepartingNodes;
-import io.herald.speaker.status.SpeakerStatuses;
-import io.herald.speaker.status.SpeakerView;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.DepartingNodes;
+import io.herald.view.SpeakerStatuses;
+import io.herald.view.SpeakerView;
+import io.herald.view.Speakers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

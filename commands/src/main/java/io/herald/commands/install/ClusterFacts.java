@@ -6,7 +6,7 @@ import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
-import io.herald.speaker.status.SpeakerPod;
+import io.herald.view.SpeakerPod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

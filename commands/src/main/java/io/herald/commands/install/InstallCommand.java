@@ -10,7 +10,7 @@ import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.documents.TreeWriter;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.herald.commands.install;
 
 import io.herald.commands.report.NodeRulesNotes;
 import io.herald.model.state.NodeProblems;
-import io.herald.speaker.status.SpeakerView;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.SpeakerView;
+import io.herald.view.Speakers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

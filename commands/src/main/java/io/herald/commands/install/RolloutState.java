@@ -1,7 +1,7 @@
 package io.herald.commands.install;
 
 import io.herald.kubernetes.access.Tree;
-import io.herald.speaker.status.SpeakerPod;
+import io.herald.view.SpeakerPod;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

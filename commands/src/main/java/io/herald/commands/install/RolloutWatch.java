@@ -9,7 +9,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

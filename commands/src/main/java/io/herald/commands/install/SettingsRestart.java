@@ -8,7 +8,7 @@ import io.herald.commands.doctor.SettingsCheck;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
-import io.herald.speaker.status.SpeakerPod;
+import io.herald.view.SpeakerPod;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;

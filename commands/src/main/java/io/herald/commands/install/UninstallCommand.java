@@ -7,7 +7,7 @@ import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
-import io.herald.speaker.status.SpeakerPod;
+import io.herald.view.SpeakerPod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

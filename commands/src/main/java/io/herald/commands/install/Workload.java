@@ -1,7 +1,7 @@
 package io.herald.commands.install;
 
 import io.herald.kubernetes.access.Tree;
-import io.herald.speaker.status.SpeakerPod;
+import io.herald.view.SpeakerPod;
 
 /** One of Herald's two DaemonSets. */
 enum Workload {

@@ -10,7 +10,7 @@ import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.placement.owners.MoveEffects.Effect;
 import io.herald.placement.owners.MoveEffects.Kind;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.client.ApiRecords;
 import io.herald.commands.client.HeraldClient;
-import io.herald.speaker.status.SpeakerStatuses;
+import io.herald.view.SpeakerStatuses;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.herald.commands.report;
 
 import io.herald.model.snapshot.Service;
-import io.herald.speaker.status.SpeakerView;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.SpeakerView;
+import io.herald.view.Speakers;
 import java.util.Comparator;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.report.TakeoverHarm;
 import io.herald.model.state.PlanEntry;
 import io.herald.model.state.StateDocument.SpeakerInfo;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Comparator;

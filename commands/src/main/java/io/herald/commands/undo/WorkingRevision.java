@@ -9,7 +9,7 @@ import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
-import io.herald.speaker.status.SpeakerPod;
+import io.herald.view.SpeakerPod;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

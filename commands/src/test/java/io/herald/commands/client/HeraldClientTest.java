@@ -3,8 +3,8 @@ package io.herald.commands.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.Scene;
-import io.herald.speaker.status.SpeakerPod;
-import io.herald.speaker.status.SpeakerView;
+import io.herald.view.SpeakerPod;
+import io.herald.view.SpeakerView;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

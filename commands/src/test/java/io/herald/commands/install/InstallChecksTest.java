@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.herald.commands.doctor.CiliumConfigMap;
 import io.herald.kubernetes.access.Tree;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.herald.commands.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.Scene;
-import io.herald.speaker.status.DepartingNodes;
+import io.herald.view.DepartingNodes;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;

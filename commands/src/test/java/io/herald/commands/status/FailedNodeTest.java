@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.commands.Scene;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.Speakers;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

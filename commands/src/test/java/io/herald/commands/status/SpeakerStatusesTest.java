@@ -3,9 +3,9 @@ package io.herald.commands.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.Scene;
-import io.herald.speaker.status.SpeakerStatuses;
-import io.herald.speaker.status.SpeakerView;
-import io.herald.speaker.status.Speakers;
+import io.herald.view.SpeakerStatuses;
+import io.herald.view.SpeakerView;
+import io.herald.view.Speakers;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

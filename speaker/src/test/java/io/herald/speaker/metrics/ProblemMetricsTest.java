@@ -13,7 +13,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.state.ReportEntry;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.http.StateSections;
-import io.herald.speaker.status.ReplacedSpeakers;
+import io.herald.view.ReplacedSpeakers;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -59,6 +59,8 @@ final class ModuleRules {
           .definedBy("io.herald.kubernetes..")
           .layer("cluster-bootstrap")
           .definedBy("io.herald.bootstrap..")
+          .layer("cluster-view")
+          .definedBy("io.herald.view..")
           .layer("speaker")
           .definedBy("io.herald.speaker..")
           .layer("commands")
@@ -94,6 +96,8 @@ final class ModuleRules {
           .whereLayer("cluster-bootstrap")
           .mayOnlyAccessLayers(
               "model", "runtime", "actors", "dynamic-pools", "health", "kubernetes")
+          .whereLayer("cluster-view")
+          .mayOnlyAccessLayers("model", "runtime", "allocator", "bgp", "kubernetes")
           .whereLayer("speaker")
           .mayOnlyBeAccessedByLayers("commands", "lab")
           .whereLayer("commands")

@@ -50,6 +50,7 @@ class StatusPageTest {
             "health",
             "kubernetes",
             "cluster-bootstrap",
+            "cluster-view",
             "commands")) {
       try (Stream<Path> files = Files.walk(Checkout.file(module).resolve("src/main/java"))) {
         for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {

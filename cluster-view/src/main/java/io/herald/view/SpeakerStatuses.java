@@ -1,4 +1,4 @@
-package io.herald.speaker.status;
+package io.herald.view;
 
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;

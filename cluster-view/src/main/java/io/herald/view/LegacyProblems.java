@@ -1,4 +1,4 @@
-package io.herald.speaker.status;
+package io.herald.view;
 
 import io.herald.allocator.explain.AllocatorProblems;
 import io.herald.bgp.node.RouterProblems;

@@ -1,4 +1,4 @@
-package io.herald.speaker.status;
+package io.herald.view;
 
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;

@@ -1,4 +1,4 @@
-package io.herald.speaker.status;
+package io.herald.view;
 
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeView;

@@ -3,6 +3,6 @@
  * from it. The commands, the status page and the problem metrics share this code. It does no I/O.
  */
 @NullMarked
-package io.herald.speaker.status;
+package io.herald.view;
 
 import org.jspecify.annotations.NullMarked;
