@@ -66,7 +66,7 @@ public final class ClusterProblems {
     all.allocator();
     all.clusters();
     all.hardwareAddresses(speakers.reports());
-    all.findings.addAll(all.statuses.unknownFindings());
+    all.unknownSpeakers();
     List<Problem> found =
         Stream.concat(
                 all.adjustedForUpdate(),
@@ -233,10 +233,36 @@ public final class ClusterProblems {
             .formatted(pod.namespace());
   }
 
+  /** Adds a warning for each speaker of unknown state, unless it is already reported as down. */
+  private void unknownSpeakers() {
+    Set<String> down =
+        adjustedForUpdate()
+            .filter(problem -> problem.is(ProblemCode.SPEAKER_DOWN) && problem.isError())
+            .map(Problem::subject)
+            .collect(Collectors.toSet());
+    statuses.unknownFindings().stream()
+        .filter(problem -> !down.contains(problem.subject()))
+        .forEach(findings::add);
+  }
+
+  /**
+   * Returns whether the speaker on this node responds, and has run long enough to have reached the
+   * others. A restarted speaker answers HTTP some seconds earlier, which looks like a blocked port.
+   */
+  private boolean isSettled(String node) {
+    return speakers
+        .on(node)
+        .filter(view -> view.answers() && !view.document().speaker().justStarted())
+        .isPresent();
+  }
+
   private void heartbeats() {
     for (SpeakerView view : speakers.answering()) {
       for (SpeakerView other : speakers.answering()) {
-        if (view.missesHeartbeatsFrom(other.node()) && !rollout.mayAffect(other.node())) {
+        if (view.missesHeartbeatsFrom(other.node())
+            && !rollout.mayAffect(other.node())
+            && isSettled(view.node())
+            && isSettled(other.node())) {
           findings.add(
               Problem.error(
                   ProblemCode.PORT_BLOCKED,
@@ -262,7 +288,7 @@ public final class ClusterProblems {
     for (SpeakerView view : speakers.answering()) {
       view.document().unreachable().stream()
           .map(member -> nodeAt(member.node()))
-          .filter(node -> speakers.on(node).filter(SpeakerView::answers).isPresent())
+          .filter(node -> isSettled(node) && isSettled(view.node()))
           .forEach(
               node -> observers.computeIfAbsent(node, unused -> new TreeSet<>()).add(view.node()));
     }

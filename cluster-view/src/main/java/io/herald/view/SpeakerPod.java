@@ -44,6 +44,8 @@ public record SpeakerPod(
   public static final String LABELS =
       "app.kubernetes.io/name=herald,app.kubernetes.io/component=speaker";
 
+  static final String NO_POD = "there is no pod";
+
   private static final long MANAGEMENT_PORT = 8558;
   private static final String CONTAINER = "speaker";
 
@@ -88,11 +90,16 @@ public record SpeakerPod(
   }
 
   /**
-   * Returns a placeholder for the pod of a running cluster member. The status page and the metrics
-   * use it, because they do not read pods from the API server.
+   * Returns a placeholder for the pod of a running cluster member. The metrics use it, and so does
+   * the status page while it cannot read the pods from the API server.
    */
   public static SpeakerPod running(String node, long port, boolean ready) {
     return new SpeakerPod("", node, node, port, ready, "", "", false);
+  }
+
+  /** Returns a placeholder for the pod of a node that should have a speaker, but has none. */
+  static SpeakerPod missing(String node) {
+    return new SpeakerPod("", node, node, MANAGEMENT_PORT, false, NO_POD, "", false);
   }
 
   public static SpeakerPod of(Tree pod) {

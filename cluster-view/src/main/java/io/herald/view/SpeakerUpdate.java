@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the nodes whose speaker is being replaced, as in a rolling update, and hides or downgrades
- * the problems that this causes. The commands recognize such a node by its pod. The status page and
- * the metrics do not read pods, and rely on what {@link ReplacedSpeakers} infers from the
+ * the problems that this causes. The commands and the status page recognize such a node by its pod.
+ * The metrics do not read pods, and rely on what {@link ReplacedSpeakers} infers from the
  * heartbeats.
  */
 public final class SpeakerUpdate {

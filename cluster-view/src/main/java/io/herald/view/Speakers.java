@@ -3,10 +3,12 @@ package io.herald.view;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.AllocatorSection;
 import io.herald.model.state.FailedNode;
+import io.herald.model.state.PlanEntry;
 import io.herald.model.state.StateDocument;
 import java.io.IOException;
 import java.util.Comparator;
@@ -19,41 +21,83 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The responses of all speakers to a request for {@code /state}, sorted by node, with methods that
  * combine them into one view of the cluster. Speakers of earlier releases omit some fields.
- *
- * @param nodeReadiness the status of each Node's Ready condition, by node name; empty if the Nodes
- *     were not read
  */
-public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness) {
+public final class Speakers {
+
+  private final List<SpeakerView> all;
+  private final Map<String, String> nodeReadiness;
+  private volatile @Nullable Plan plan;
 
   public Speakers(List<SpeakerView> all) {
     this(all, Map.of());
   }
 
-  public Speakers {
-    all =
+  /**
+   * Combines the responses with what the API server says about the nodes.
+   *
+   * @param nodeReadiness the status of each Node's Ready condition, by node name; empty if the
+   *     Nodes were not read
+   */
+  public Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness) {
+    this.all =
         all.stream()
             .sorted(
                 Comparator.comparing(SpeakerView::node).thenComparing(view -> view.pod().name()))
             .toList();
+    this.nodeReadiness = nodeReadiness;
+  }
+
+  /** Returns one entry for each speaker's pod. */
+  public List<SpeakerView> all() {
+    return all;
+  }
+
+  Map<String, String> nodeReadiness() {
+    return nodeReadiness;
+  }
+
+  /**
+   * Returns an entry for each node that should have a speaker, sorted by node. Besides the nodes
+   * with a speaker's pod, these are the nodes without one that are down or have a stand-in.
+   */
+  public List<SpeakerView> expected() {
+    Stream<SpeakerView> withoutPod =
+        Stream.concat(statuses().down().keySet().stream(), standIns().keySet().stream())
+            .distinct()
+            .filter(node -> exists(node) && on(node).isEmpty())
+            .map(node -> SpeakerView.failed(SpeakerPod.missing(node), SpeakerPod.NO_POD));
+    return Stream.concat(all.stream(), withoutPod)
+        .sorted(Comparator.comparing(SpeakerView::node))
+        .toList();
+  }
+
+  /**
+   * Returns whether it is worth reading the Nodes. Their Ready condition helps to tell a dead node
+   * from a failed speaker, and says nothing new while every speaker responds.
+   */
+  public boolean needsNodes() {
+    return answering().size() < all.size() || !statuses().down().isEmpty();
   }
 
   /** Returns a copy that also has the Ready condition of each of these Node objects. */
   public Speakers withNodes(List<Tree> nodes) {
     Map<String, String> readiness = new TreeMap<>();
-    for (Tree node : nodes) {
-      readiness.put(
-          node.at("metadata").text("name"),
-          node.at("status").objects("conditions").stream()
-              .filter(condition -> condition.text("type").equals("Ready"))
-              .map(condition -> condition.text("status"))
-              .findFirst()
-              .orElse(""));
-    }
+    nodes.forEach(node -> readiness.put(node.at("metadata").text("name"), readiness(node)));
     return new Speakers(all, readiness);
+  }
+
+  /** Returns the status of a Node's Ready condition, or an empty string if it has none. */
+  public static String readiness(Tree node) {
+    return node.at("status").objects("conditions").stream()
+        .filter(condition -> condition.text("type").equals("Ready"))
+        .map(condition -> condition.text("status"))
+        .findFirst()
+        .orElse("");
   }
 
   /**
@@ -226,12 +270,24 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
         .collect(Collectors.toSet());
   }
 
-  /** Returns the newest plan that any responding speaker has. */
+  /**
+   * Returns the newest plan that any responding speaker has. Only that one is converted, and only
+   * once, because a plan can have thousands of addresses.
+   */
   public Plan plan() {
-    return answering().stream()
-        .map(view -> view.document().plan().toPlan())
-        .max(Comparator.comparing(Plan::version))
-        .orElse(Plan.EMPTY);
+    Plan newest = plan;
+    if (newest == null) {
+      newest =
+          answering().stream()
+              .map(view -> view.document().plan())
+              .max(
+                  Comparator.comparing(
+                      entry -> new PlanVersion(entry.version().term(), entry.version().sequence())))
+              .map(PlanEntry::toPlan)
+              .orElse(Plan.EMPTY);
+      plan = newest;
+    }
+    return newest;
   }
 
   /**

@@ -319,8 +319,7 @@ public final class HeraldClient implements AutoCloseable {
    */
   public Speakers speakersAndNodes() throws IOException {
     Speakers speakers = speakers();
-    if (speakers.answering().size() == speakers.all().size()
-        && speakers.statuses().down().isEmpty()) {
+    if (!speakers.needsNodes()) {
       return speakers;
     }
     try {

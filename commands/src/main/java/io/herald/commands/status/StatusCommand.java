@@ -67,9 +67,13 @@ public final class StatusCommand extends ClusterSubcommand {
       problems.replaceAll(FixAdvice.read(client)::adapt);
     }
     List<String> notes = new ArrayList<>(cordonNotes(speakers));
+    if (speakers.allocator().isEmpty() && !speakers.answering().isEmpty()) {
+      notes.add(
+          "Note: no allocator has answered, so the pools and the pending Services are unknown.");
+    }
     update.or(() -> rebalanceHint(client, progress, speakers)).ifPresent(notes::add);
     List<Map<String, Object>> nodes =
-        speakers.all().stream()
+        speakers.expected().stream()
             .map(view -> node(view, speakers, statuses.status(view), problems))
             .toList();
     List<Map<String, Object>> pools =

@@ -75,6 +75,8 @@ public record StateDocument(
    * @param takeoverDelayMillis the wait before every takeover
    * @param takeoverProofMillis the wait before a takeover that cuts connections, or 0 if the
    *     operator has set the delay
+   * @param justStarted whether the speaker has run so briefly that it may not have reached the
+   *     others
    */
   public record SpeakerInfo(
       String node,
@@ -86,7 +88,8 @@ public record StateDocument(
       String configMap,
       boolean withdrawDeadEndpoints,
       long takeoverDelayMillis,
-      long takeoverProofMillis) {}
+      long takeoverProofMillis,
+      boolean justStarted) {}
 
   /**
    * The UUID that identifies a speaker's Akka cluster. It is empty until the speaker has joined.

@@ -32,6 +32,7 @@ import io.herald.model.state.FailedNode;
 import io.herald.model.state.NodeProblems;
 import io.herald.model.state.PlanEntry;
 import io.herald.model.state.ReportEntry;
+import io.herald.model.state.StateDocument;
 import io.herald.model.state.StateDocument.Announced;
 import io.herald.model.state.StateDocument.DeadNode;
 import io.herald.model.state.StateDocument.Failure;
@@ -42,13 +43,13 @@ import io.herald.model.state.StateDocument.Share;
 import io.herald.model.state.StateDocument.Skipped;
 import io.herald.model.state.StateDocument.Spread;
 import io.herald.model.state.StateDocument.WireFault;
-import io.herald.model.state.StateDocument;
 import io.herald.model.state.StateSection;
 import io.herald.runtime.RuntimeKind;
 import io.herald.speaker.metrics.SpeakerState;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.settings.SettingsLoader;
 import io.herald.view.ReplacedSpeakers;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,6 +70,9 @@ import java.util.stream.Stream;
  * their JSON form. {@link StateSection} lists the sections.
  */
 public final class StateSections {
+
+  /** How long a speaker reports that it has just started. */
+  private static final Duration JUST_STARTED = Duration.ofSeconds(20);
 
   private StateSections() {}
 
@@ -241,20 +245,23 @@ public final class StateSections {
 
   public static void registerSpeakerInfo(StateRegistry state, Settings settings) {
     String version = StateSections.class.getPackage().getImplementationVersion();
-    JsonElement speaker =
-        write(
-            new StateDocument.SpeakerInfo(
-                settings.node().name(),
-                version == null ? "" : version,
-                RuntimeKind.current().toString(),
-                settings.services().loadBalancerClass(),
-                settings.services().ignoreExcludeLabel(),
-                settings.services().honourExcludeLabelStrictly(),
-                settings.services().configMap(),
-                settings.kubernetes().withdrawDeadEndpoints(),
-                settings.liveness().takeover().delay().toMillis(),
-                settings.liveness().takeover().proof().toMillis()));
-    state.section(StateSection.SPEAKER, () -> speaker);
+    long started = System.nanoTime();
+    Supplier<JsonElement> speaker =
+        () ->
+            write(
+                new StateDocument.SpeakerInfo(
+                    settings.node().name(),
+                    version == null ? "" : version,
+                    RuntimeKind.current().toString(),
+                    settings.services().loadBalancerClass(),
+                    settings.services().ignoreExcludeLabel(),
+                    settings.services().honourExcludeLabelStrictly(),
+                    settings.services().configMap(),
+                    settings.kubernetes().withdrawDeadEndpoints(),
+                    settings.liveness().takeover().delay().toMillis(),
+                    settings.liveness().takeover().proof().toMillis(),
+                    System.nanoTime() - started < JUST_STARTED.toNanos()));
+    state.section(StateSection.SPEAKER, speaker);
   }
 
   /**
