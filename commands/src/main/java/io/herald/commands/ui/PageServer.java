@@ -9,8 +9,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -19,11 +21,17 @@ import java.util.concurrent.Executors;
  * this machine only.
  */
 public final class PageServer implements AutoCloseable {
-  private static final int THREADS = 4;
+  private static final int THREADS = 8;
+  private static final int MAX_PORT = 65_535;
 
   private final HttpServer server;
   private final Pages pages;
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+
+  /** The last copy of each static file, which lets a browser reload while the cluster is away. */
+  private final Map<String, String> copies = new ConcurrentHashMap<>();
+
+  private volatile boolean failing;
 
   private PageServer(HttpServer server, Pages pages) {
     this.server = server;
@@ -32,6 +40,9 @@ public final class PageServer implements AutoCloseable {
 
   /** Starts the server on a port of the loopback interface. Port 0 selects a free one. */
   public static PageServer open(int port, Pages pages) throws IOException {
+    if (port < 0 || port > MAX_PORT) {
+      throw new IOException("--port must be between 0 and %d, not %d".formatted(MAX_PORT, port));
+    }
     try {
       InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
       PageServer server = new PageServer(HttpServer.create(here, 0), pages);
@@ -42,6 +53,38 @@ public final class PageServer implements AutoCloseable {
     } catch (BindException e) {
       throw new IOException(
           "port %d of this machine is in use: choose another with --port".formatted(port), e);
+    }
+  }
+
+  /** Fetches the page's static files, and throws if the cluster does not serve them. */
+  public void load() throws IOException {
+    for (PageFile file : PageFile.values()) {
+      read(file.path());
+    }
+  }
+
+  /**
+   * Fetches a file of the page, or returns its copy if that fails. After a failure, the copies are
+   * returned at once until a request succeeds, because each attempt can take many seconds.
+   */
+  private String read(String path) throws IOException {
+    String copy = copies.get(path);
+    if (copy != null && failing) {
+      return copy;
+    }
+    try {
+      String text = pages.read(path);
+      failing = false;
+      if (!path.equals(PageFile.DATA)) {
+        copies.put(path, text);
+      }
+      return text;
+    } catch (IOException e) {
+      failing = true;
+      if (copy == null) {
+        throw e;
+      }
+      return copy;
     }
   }
 
@@ -64,7 +107,7 @@ public final class PageServer implements AutoCloseable {
       } else {
         String text;
         try {
-          text = pages.read(path);
+          text = read(path);
         } catch (IOException e) {
           send(exchange, 502, "text/plain", e.getMessage() + "\n");
           return;

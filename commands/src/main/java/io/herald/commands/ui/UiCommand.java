@@ -36,7 +36,7 @@ public final class UiCommand extends ClusterSubcommand {
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
     try (PageServer server = PageServer.open(port, client::page)) {
-      client.page("");
+      server.load();
       printLine(server.url() + " shows the cluster. Press Ctrl-C to stop.");
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
