@@ -32,8 +32,11 @@ function setText(selector, text) {
   }
 }
 
-/** Fills the table in the section `id` with one row per item. `cells` returns the strings or elements of a row. */
-function fill(id, items, cells) {
+/**
+ * Fills the table in the section `id` with one row per item. `cells` returns the strings or elements of a row.
+ * A `note` is shown below the table, and replaces the word for an empty one.
+ */
+function fill(id, items, cells, note = '') {
   const labels = [...document.querySelectorAll(`#${id} th`)].map(th => th.textContent);
   update(document.querySelector(`#${id} tbody`), items.slice(0, MAX_ROWS).map(item =>
     element('tr', '', ...cells(item).map((content, i) => {
@@ -42,8 +45,8 @@ function fill(id, items, cells) {
       cell.dataset.label = labels[i];
       return cell;
     }))));
-  setText(`#${id} .note`, items.length > MAX_ROWS ? `${items.length - MAX_ROWS} more are not shown.`
-    : items.length === 0 ? 'None.' : '');
+  const omitted = items.length > MAX_ROWS ? `${items.length - MAX_ROWS} more are not shown. ` : '';
+  setText(`#${id} .note`, (omitted + note).trim() || (items.length === 0 ? 'None.' : ''));
 }
 
 /** Creates a progress bar. It is hidden from screen readers, because the text beside it gives the same value. */
@@ -59,11 +62,16 @@ function count(number, one, many) {
   return `${number} ${number === 1 ? one : many}`;
 }
 
+function age(millis) {
+  const seconds = Math.max(0, Math.round(millis / 1000));
+  return seconds < 120 ? `${seconds} s` : seconds < 7200 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`;
+}
+
 function countAddresses(number) {
   return count(number, 'address', 'addresses');
 }
 
-/** Splits text into children for `element`, so that no line breaks inside a hyphenated word such as a node name. */
+/** Splits text into children for `element`, so that a hyphenated name breaks only if it is longer than a line. */
 function unbroken(text) {
   return text.split(/( )/).map(word => word.includes('-') ? element('span', 'name', word) : word);
 }

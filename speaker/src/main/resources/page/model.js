@@ -6,13 +6,13 @@ function list(value) {
   return Array.isArray(value) ? value : [];
 }
 
-/** Returns the cluster's members and the nodes that are down, sorted by name. */
+/** Returns the nodes that should have a speaker, sorted by name. */
 function nodes(cluster) {
   const members = list(cluster.members);
   const failed = members.flatMap(member => list(member.state?.failedNodes));
   const cordoned = members.flatMap(member => list(member.state?.allocator?.cordoned));
   return Object.entries(cluster.statuses).map(([name, status]) => ({
-    ...describeState(members.find(member => member.node === name)?.state || {}),
+    ...describeState(members.find(member => member.node === name && member.state)?.state || {}),
     name,
     status,
     silent: !['ready', 'not ready'].includes(status),
@@ -115,28 +115,25 @@ function evenOut(shares) {
   }
 }
 
-function describeCluster(cluster) {
+/**
+ * Returns what the page shows. Only the allocator knows the pools and the pending Services, so without its answer
+ * `allocation` is that of the `previous` view, with its old `time`, or null if there never was one.
+ */
+function describeCluster(cluster, previous, now) {
   const all = nodes(cluster);
-  const allocatorNode = all.find(node => node.allocator);
-  const allocator = allocatorNode && allocatorNode.allocator;
+  const allocatorNode = all.filter(node => node.allocator).sort((a, b) => b.allocator.term - a.allocator.term)[0];
+  const allocator = allocatorNode?.allocator;
+  const answered = Array.isArray(allocator?.pools) && (allocator.configured !== false || list(allocator.problems).length > 0);
   return {
+    time: now,
     nodes: all,
     allocatorNode,
     addresses: addresses(cluster, all),
     problems: cluster.problems,
-    pools: list(allocator && allocator.pools),
-    ranges: list(allocator && allocator.ranges),
-    moves: list(allocator && allocator.moves),
+    notes: list(cluster.notes),
+    moves: list(allocator?.moves),
+    allocation: answered
+      ? {time: now, pools: allocator.pools, ranges: list(allocator.ranges), pending: list(allocator.unassigned)}
+      : previous?.allocation ?? null,
   };
-}
-
-/**
- * Returns the rows whose address, nodes or Services contain the query. A complete address or node name
- * matches only itself, so 10.0.0.1 does not find 10.0.0.10.
- */
-function search(rows, query) {
-  const names = row => [row.address, ...row.owners, ...row.standbys, ...row.routers];
-  const exact = rows.filter(row => names(row).includes(query));
-  return exact.length > 0 ? exact : rows.filter(row =>
-    [...names(row), ...row.services].some(text => text.toLowerCase().includes(query)));
 }

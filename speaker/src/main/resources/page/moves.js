@@ -5,6 +5,10 @@ const SAME_EVENT_MILLIS = 10000;
 const MAX_MOVES = 20000;
 const MAX_EVENTS = 30;
 const MAX_REASONS = 2;
+const MAX_MOVES_LISTED = 3;
+
+/** The keys of the events whose whole list of moves the user has opened. */
+const expanded = new Set();
 
 /**
  * The moves of addresses between nodes. The allocator reports why an address moved, but it keeps only the
@@ -75,7 +79,28 @@ function events(moves) {
   return all;
 }
 
-function drawEvent(event, recent) {
+function toggleEvent(key) {
+  if (!expanded.delete(key)) {
+    expanded.add(key);
+  }
+}
+
+/** Lists the addresses of an event with their Services. A button opens the rest of a long list. */
+function drawMoves(event, services) {
+  const addresses = [...new Set(event.moves.map(move => move.address))];
+  const key = `${event.from} ${event.moves.at(-1).time}`;
+  const open = expanded.has(key);
+  const button = element('button', 'more', open ? 'Show fewer' : `and ${addresses.length - MAX_MOVES_LISTED} more`);
+  button.dataset.moves = key;
+  button.setAttribute('aria-expanded', open);
+  return [
+    ...addresses.slice(0, open ? Infinity : MAX_MOVES_LISTED).map(address => element('span', '',
+      element('span', 'address', address), ' ', element('small', 'quiet', firstFew(services.get(address) ?? [])))),
+    addresses.length > MAX_MOVES_LISTED && button,
+  ];
+}
+
+function drawEvent(event, recent, services) {
   const date = new Date(event.time);
   const today = date.toDateString() === new Date().toDateString();
   const distinct = field => [...new Set(event.moves.map(move => move[field] || 'nobody'))];
@@ -85,14 +110,15 @@ function drawEvent(event, recent) {
     element('time', 'quiet', today ? date.toLocaleTimeString() : date.toLocaleString()),
     element('strong', '',
       ...unbroken(`${event.from} → ${targets.length > 3 ? `${targets.length} nodes` : targets.join(', ')}`)),
-    element('span', 'address', firstFew(distinct('address'))),
+    ...drawMoves(event, services),
     ...[...reasons].slice(0, MAX_REASONS).map(reason => element('span', 'quiet', ...unbroken(reason))));
 }
 
-function drawTimeline(moves, recent) {
+function drawTimeline(moves, recent, rows) {
+  const services = new Map(rows.map(row => [row.address, row.services]));
   const all = events(moves);
   const marked = new Set(recent);
-  update(document.querySelector('#moves ol'), all.slice(0, MAX_EVENTS).map(one => drawEvent(one, marked)));
+  update(document.querySelector('#moves ol'), all.slice(0, MAX_EVENTS).map(one => drawEvent(one, marked, services)));
   setText('#moves .note', all.length === 0 ? 'No moves are known.'
     : all.length > MAX_EVENTS ? 'Older moves are not shown.' : '');
 }

@@ -18,7 +18,7 @@ public final class FormingSetup extends Setup {
     this.knownSpeakers = knownSpeakers;
   }
 
-  static FormingSetup of(ActorSystem system) {
+  public static FormingSetup of(ActorSystem system) {
     return system
         .settings()
         .setup()
@@ -26,7 +26,7 @@ public final class FormingSetup extends Setup {
         .orElseThrow(() -> new IllegalStateException("not an actor system of a speaker"));
   }
 
-  BootstrapSettings settings() {
+  public BootstrapSettings settings() {
     return settings;
   }
 

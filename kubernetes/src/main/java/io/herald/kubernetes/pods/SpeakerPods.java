@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * Lists the speakers' pods, to find the other speakers' addresses and to detect a rolling update.
+ * For the status page, it also lists the Nodes.
  */
 public record SpeakerPods(ServiceAccountClient account, String namespace, String labelSelector) {
   private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
@@ -46,65 +47,84 @@ public record SpeakerPods(ServiceAccountClient account, String namespace, String
    * Lists the speaker pods page by page, and calls {@code action} for each one whose phase is
    * neither Succeeded nor Failed.
    */
-  private void forEachPod(Consumer<JsonObject> action) throws IOException {
+  public void forEachPod(Consumer<JsonObject> action) throws IOException {
+    String selector = URLEncoder.encode(labelSelector, StandardCharsets.UTF_8);
+    forEach(
+        new Listing(
+            "pods", "/api/v1/namespaces/" + namespace + "/pods", "labelSelector=" + selector + "&"),
+        pod -> {
+          if (!TERMINAL_PHASES.contains(Json.text(Json.child(pod, "status"), "phase"))) {
+            action.accept(pod);
+          }
+        });
+  }
+
+  /** Lists the cluster's Nodes page by page, and calls {@code action} for each one. */
+  public void forEachNode(Consumer<JsonObject> action) throws IOException {
+    forEach(new Listing("nodes", "/api/v1/nodes", ""), action);
+  }
+
+  private record Listing(String kind, String path, String query) {}
+
+  private void forEach(Listing listing, Consumer<JsonObject> action) throws IOException {
     String next = "";
     int pages = 0;
     do {
       if (++pages > MAX_PAGES) {
-        throw new IOException(account.server() + " returned too many pages of pods");
+        throw new IOException(account.server() + " returned too many pages of " + listing.kind());
       }
-      JsonObject page = list(next);
-      read(page, action);
+      JsonObject page = list(listing, next);
+      read(listing, page, action);
       next = Json.text(Json.child(page, "metadata"), "continue");
     } while (!next.isEmpty());
   }
 
   /**
-   * Requests one page of the speaker pods. {@code token} is the previous page's continue token, or
-   * empty for the first page.
+   * Requests one page of a list. {@code token} is the previous page's continue token, or empty for
+   * the first page.
    */
-  private JsonObject list(String token) throws IOException {
-    String path = "/api/v1/namespaces/" + namespace + "/pods";
-    String selector = URLEncoder.encode(labelSelector, StandardCharsets.UTF_8);
+  private JsonObject list(Listing listing, String token) throws IOException {
+    String path = listing.path();
     String from =
         token.isEmpty() ? "" : "&continue=" + URLEncoder.encode(token, StandardCharsets.UTF_8);
     ServiceAccountClient.Answer answer =
-        account.get(path + "?labelSelector=" + selector + "&limit=" + PAGE_SIZE + from);
+        account.get(path + "?" + listing.query() + "limit=" + PAGE_SIZE + from);
     if (answer.status() != HttpURLConnection.HTTP_OK) {
       throw new IOException(
           "%s%s answered %d%s"
-              .formatted(account.server(), path, answer.status(), fix(answer.status())));
+              .formatted(account.server(), path, answer.status(), fix(listing, answer.status())));
     }
     try {
       return Json.parse(answer.body());
     } catch (RuntimeException e) {
-      throw new IOException(account.server() + path + " did not return a list of pods", e);
+      throw new IOException(
+          account.server() + path + " did not return a list of " + listing.kind(), e);
     }
   }
 
-  private String fix(int status) {
+  private String fix(Listing listing, int status) {
     return switch (status) {
       case HttpURLConnection.HTTP_UNAUTHORIZED ->
           ": the token of the service account is not accepted";
       case HttpURLConnection.HTTP_FORBIDDEN ->
-          "; allow the service account to list pods in namespace " + namespace;
+          "; allow the service account to list "
+              + listing.kind()
+              + (listing.path().contains("/namespaces/") ? " in namespace " + namespace : "");
       default -> "";
     };
   }
 
-  private void read(JsonObject list, Consumer<JsonObject> action) throws IOException {
+  private void read(Listing listing, JsonObject list, Consumer<JsonObject> action)
+      throws IOException {
     try {
       if (list.get("items") instanceof JsonNull) {
         return;
       }
       for (JsonElement item : list.get("items").getAsJsonArray()) {
-        JsonObject pod = item.getAsJsonObject();
-        if (!TERMINAL_PHASES.contains(Json.text(Json.child(pod, "status"), "phase"))) {
-          action.accept(pod);
-        }
+        action.accept(item.getAsJsonObject());
       }
     } catch (RuntimeException e) {
-      throw new IOException(account.server() + " did not return a list of pods", e);
+      throw new IOException(account.server() + " did not return a list of " + listing.kind(), e);
     }
   }
 }

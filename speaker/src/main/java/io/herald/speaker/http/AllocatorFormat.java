@@ -77,6 +77,7 @@ final class AllocatorFormat {
   private static JsonElement ranges(AddressPool pool, List<String> free) {
     return object(
         field("pool", pool.name()),
+        field("addresses", array(pool.ranges(), range -> range.first() + "-" + range.last())),
         field("free", array(free.stream().limit(SHOWN).toList(), range -> range)),
         field("freeCount", free.size()),
         field(

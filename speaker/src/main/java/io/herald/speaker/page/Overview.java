@@ -12,6 +12,7 @@ import io.herald.bootstrap.merge.ClusterView;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
+import io.herald.model.net.IpAddress;
 import io.herald.model.plan.MemberId;
 import io.herald.model.state.StateDocument;
 import io.herald.model.state.StateSection;
@@ -19,6 +20,7 @@ import io.herald.speaker.http.StateRegistry;
 import io.herald.view.ClusterProblems;
 import io.herald.view.SpeakerPod;
 import io.herald.view.SpeakerStatuses;
+import io.herald.view.SpeakerUpdate;
 import io.herald.view.SpeakerView;
 import io.herald.view.Speakers;
 import java.time.Duration;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the JSON document that the status page shows, by requesting {@code /state} from every
- * cluster member. It does that only when a browser asks, and at most once per {@link #CACHE_NANOS}.
- * Thread-safe.
+ * speaker of the {@link Roster} and every cluster member. It does that only when a browser asks,
+ * and at most once per {@link #CACHE_NANOS}. Thread-safe.
  */
 final class Overview {
   /** The sections of {@code /state} that are requested from each speaker. */
@@ -79,11 +82,14 @@ final class Overview {
 
   private static final String SILENT = "it does not answer";
 
+  private final Executor executor;
   private final PeerHttpClient http;
   private final BootstrapSettings.Network network;
   private final ClusterView cluster;
   private final StateRegistry registry;
   private final SpeakerKeys keys;
+  private final RosterCache rosters;
+  private volatile boolean needsNodes = true;
   private @Nullable CompletableFuture<JsonObject> lastResult;
   private long lastFetched;
 
@@ -92,12 +98,15 @@ final class Overview {
       BootstrapSettings.Network network,
       ClusterView cluster,
       StateRegistry registry,
-      SpeakerKeys keys) {
+      SpeakerKeys keys,
+      RosterCache rosters) {
     this.http = new PeerHttpClient(system, network.managementPort(), REQUEST_TIMEOUT, Set.of());
+    this.executor = system.dispatcher();
     this.network = network;
     this.cluster = cluster;
     this.registry = registry;
     this.keys = keys;
+    this.rosters = rosters;
   }
 
   /**
@@ -108,19 +117,20 @@ final class Overview {
     long now = System.nanoTime();
     CompletableFuture<JsonObject> answer = lastResult;
     if (answer == null || (answer.isDone() && now - lastFetched > CACHE_NANOS)) {
-      answer = fetch();
+      answer = rosters.get(needsNodes).thenComposeAsync(this::fetch, executor);
       lastResult = answer;
       lastFetched = now;
     }
     return answer;
   }
 
-  private CompletableFuture<JsonObject> fetch() {
-    String own = network.host();
+  private CompletableFuture<JsonObject> fetch(RosterCache.Known known) {
+    String own = normalize(network.host());
+    JsonObject ownState = sections(MEMBER_SECTIONS);
     List<CompletableFuture<JsonObject>> answers = new ArrayList<>();
-    answers.add(CompletableFuture.completedFuture(member(own, "state", sections(MEMBER_SECTIONS))));
+    answers.add(CompletableFuture.completedFuture(member(own, "state", ownState)));
     AtomicLong allowedBytes = new AtomicLong(MAX_RESPONSE_BYTES);
-    for (String host : hosts()) {
+    for (String host : hosts(known.roster())) {
       if (!host.equals(own)) {
         answers.add(fetch(host, allowedBytes));
       }
@@ -128,26 +138,79 @@ final class Overview {
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
         .thenApply(
             all -> {
-              JsonObject cluster = sections(SHARED_SECTIONS);
-              cluster.add("members", Json.array(answers, CompletableFuture::join));
-              addProblemsAndStatuses(cluster, network.managementPort());
-              return cluster;
+              JsonObject document = sections(SHARED_SECTIONS);
+              document.add("members", Json.array(answers, CompletableFuture::join));
+              if (isStarting(document, cluster.own().identity().isPresent())) {
+                throw new StartingException();
+              }
+              needsNodes =
+                  addProblemsAndStatuses(document, known, network.managementPort()).needsNodes();
+              return document;
             });
   }
 
   /**
-   * Adds the fields {@code problems} and {@code statuses} (such as "ready" or "down" for each node)
-   * to the document for the status page, and gives each member its node's name. The code that
-   * derives them from the members' responses is the same as for the command {@code status}.
+   * Returns whether this speaker, which is the document's first member, knows too little to show
+   * the cluster. A speaker that stays alone does show it, because the page then says why.
    */
-  static void addProblemsAndStatuses(JsonObject cluster, int managementPort) {
+  static boolean isStarting(JsonObject document, boolean joined) {
+    List<JsonObject> states =
+        Json.objects(document, "members").stream()
+            .map(member -> Json.child(member, "state"))
+            .toList();
+    JsonObject own = states.get(0);
+    boolean hasPlan = !Json.objects(Json.child(document, "plan"), "assignments").isEmpty();
+    if (isReady(own) || (joined && hasPlan)) {
+      return false;
+    }
+    return Json.text(Json.child(own, "speaker"), "justStarted").equals("true")
+        || (!joined && states.stream().anyMatch(Overview::isReady));
+  }
+
+  private static boolean isReady(JsonObject state) {
+    return Json.text(state, "ready").equals("true");
+  }
+
+  /**
+   * Adds the fields {@code problems}, {@code statuses} (such as "ready" or "down" for each node)
+   * and {@code notes} to the document for the status page, and gives each member its node's name.
+   * The code that derives them is the same as for the command {@code status}.
+   */
+  static Speakers addProblemsAndStatuses(
+      JsonObject cluster, RosterCache.Known known, int managementPort) {
+    Speakers speakers =
+        new Speakers(
+            views(cluster, known, managementPort),
+            known.current() ? known.roster().nodeReadiness() : Map.of());
+    SpeakerStatuses speakerStatuses = speakers.statuses();
+    JsonObject statuses = new JsonObject();
+    speakers.expected().stream()
+        .filter(view -> !view.node().isEmpty())
+        .forEach(view -> statuses.addProperty(view.node(), speakerStatuses.status(view).label()));
+    cluster.add("statuses", statuses);
+    cluster.add("problems", Records.write(ClusterProblems.of(speakers)));
+    List<String> notes = new ArrayList<>(new SpeakerUpdate(speakers).note().stream().toList());
+    if (!known.current()) {
+      notes.add(
+          "Note: the API server does not list the speakers' pods, so nodes may be missing here.");
+    }
+    cluster.add("notes", Json.array(notes, note -> note));
+    return speakers;
+  }
+
+  /**
+   * Returns a view for each pod of a current roster. Without one, it returns a view for each
+   * speaker that was asked, with a placeholder for its pod.
+   */
+  private static List<SpeakerView> views(
+      JsonObject cluster, RosterCache.Known known, int managementPort) {
     Map<String, String> names = new HashMap<>();
-    Json.objects(cluster, "speakers")
-        .forEach(
-            report ->
-                names.put(
-                    new MemberId(Json.text(report, "lane")).host(), Json.text(report, "node")));
-    List<SpeakerView> views = new ArrayList<>();
+    for (JsonObject report : Json.objects(cluster, "speakers")) {
+      names.put(
+          normalize(new MemberId(Json.text(report, "lane")).host()), Json.text(report, "node"));
+    }
+    known.roster().hosts().forEach((pod, host) -> names.put(normalize(host), pod.node()));
+    Map<String, SpeakerView> asked = new HashMap<>();
     for (JsonObject member : Json.objects(cluster, "members")) {
       JsonObject state = Json.child(member, "state");
       String host = Json.text(member, "host");
@@ -156,23 +219,28 @@ final class Overview {
               ? Json.text(Json.child(state, "speaker"), "node")
               : names.getOrDefault(host, host);
       member.addProperty("node", node);
-      views.add(
+      asked.merge(
+          node,
           new SpeakerView(
               SpeakerPod.running(node, managementPort, !Json.text(state, "ready").equals("false")),
               abridge(state, cluster),
               Json.text(member, "silence"),
-              false));
+              false),
+          (first, second) -> first.answers() ? first : second);
     }
-    Speakers speakers = new Speakers(views);
-    SpeakerStatuses speakerStatuses = speakers.statuses();
-    JsonObject statuses = new JsonObject();
-    views.forEach(view -> statuses.addProperty(view.node(), speakerStatuses.status(view).label()));
-    speakerStatuses
-        .down()
-        .keySet()
-        .forEach(node -> statuses.addProperty(node, SpeakerStatuses.Status.DOWN.label()));
-    cluster.add("statuses", statuses);
-    cluster.add("problems", Records.write(ClusterProblems.of(speakers)));
+    if (!known.current() || known.roster().hosts().isEmpty()) {
+      return List.copyOf(asked.values());
+    }
+    return known.roster().hosts().keySet().stream()
+        .map(pod -> withPod(pod, asked.getOrDefault(pod.node(), SpeakerView.failed(pod, SILENT))))
+        .toList();
+  }
+
+  private static SpeakerView withPod(SpeakerPod pod, SpeakerView view) {
+    return view.answers()
+        ? SpeakerView.answered(pod, view.document())
+        : SpeakerView.failed(
+            pod, pod.notRunningReason().isEmpty() ? view.error() : pod.notRunningReason());
   }
 
   /**
@@ -197,10 +265,17 @@ final class Overview {
     return StateDocument.read(Tree.of(abridged).fields());
   }
 
-  private Set<String> hosts() {
-    return cluster.own().members().stream()
-        .map(member -> new MemberId(member).host())
+  private Set<String> hosts(Roster roster) {
+    return Stream.concat(
+            cluster.own().members().stream().map(member -> new MemberId(member).host()),
+            roster.hosts().values().stream().filter(host -> !host.isEmpty()))
+        .map(Overview::normalize)
         .collect(Collectors.toSet());
+  }
+
+  /** Returns one spelling of a host, because an IPv6 address has several. */
+  private static String normalize(String host) {
+    return IpAddress.tryParse(host).map(IpAddress::toString).orElse(host);
   }
 
   private JsonObject sections(Set<StateSection> wanted) {
@@ -241,6 +316,13 @@ final class Overview {
     return cause instanceof RefusedException || cause instanceof PeerHttpClient.TooLargeException
         ? String.valueOf(cause.getMessage())
         : SILENT;
+  }
+
+  /** Signals that this speaker has not yet learned enough to show the cluster. */
+  static final class StartingException extends RuntimeException {
+    StartingException() {
+      super("this speaker is starting");
+    }
   }
 
   /** Signals that another speaker responded with an HTTP error status. */

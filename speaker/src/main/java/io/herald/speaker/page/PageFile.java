@@ -18,7 +18,8 @@ public enum PageFile {
    * All scripts of the page, concatenated into one file. Released versions of {@code kubectl herald
    * ui} proxy only the three files in this enum, so a further file would not reach the browser.
    */
-  SCRIPT("page.js", "text/javascript", "model.js elements.js moves.js picture.js page.js");
+  SCRIPT(
+      "page.js", "text/javascript", "model.js search.js elements.js moves.js picture.js page.js");
 
   /** The path, relative to the status page, of the JSON document with the cluster's state. */
   public static final String DATA = "cluster";

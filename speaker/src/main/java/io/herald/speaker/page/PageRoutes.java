@@ -11,9 +11,11 @@ import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.Uri;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.server.AllDirectives;
+import akka.http.javadsl.server.ExceptionHandler;
 import akka.http.javadsl.server.Route;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
+import io.herald.bootstrap.forming.FormingSetup;
 import io.herald.speaker.http.Access;
 import io.herald.speaker.http.RoutesSetup;
 import java.util.List;
@@ -34,7 +36,11 @@ public final class PageRoutes extends AllDirectives implements ManagementRoutePr
   public PageRoutes(ExtendedActorSystem system) {
     var setup = RoutesSetup.of(system);
     access = new Access(setup.keys());
-    overview = new Overview(system, setup.network(), setup.cluster(), setup.state(), setup.keys());
+    var settings = FormingSetup.of(system).settings();
+    var rosters = new RosterCache(withNodes -> Roster.read(settings, withNodes), System::nanoTime);
+    overview =
+        new Overview(
+            system, setup.network(), setup.cluster(), setup.state(), setup.keys(), rosters);
   }
 
   @Override
@@ -67,14 +73,25 @@ public final class PageRoutes extends AllDirectives implements ManagementRoutePr
     return concat(
         path(PageFile.STYLE.path(), () -> file(PageFile.STYLE)),
         path(PageFile.SCRIPT.path(), () -> file(PageFile.SCRIPT)),
-        path(
-            PageFile.DATA,
-            () ->
-                onSuccess(
-                    overview.snapshot(),
-                    cluster ->
-                        complete(
-                            HttpEntities.create(ContentTypes.APPLICATION_JSON, cluster + "\n")))));
+        path(PageFile.DATA, this::data));
+  }
+
+  /**
+   * Serves the cluster's state. A starting speaker responds with 503 instead, so that {@code herald
+   * ui} asks another speaker, and a browser keeps the data that it has.
+   */
+  private Route data() {
+    return handleExceptions(
+        ExceptionHandler.newBuilder()
+            .match(
+                Overview.StartingException.class,
+                e -> complete(StatusCodes.SERVICE_UNAVAILABLE, e.getMessage() + "\n"))
+            .build(),
+        () ->
+            onSuccess(
+                overview.snapshot(),
+                cluster ->
+                    complete(HttpEntities.create(ContentTypes.APPLICATION_JSON, cluster + "\n"))));
   }
 
   private Route file(PageFile file) {

@@ -51,6 +51,10 @@ final class Browser implements AutoCloseable {
     driver.get(url);
   }
 
+  void reload() {
+    driver.navigate().refresh();
+  }
+
   /** Emulates a screen of this size with this preferred color scheme. */
   void look(int width, int height, String scheme) {
     driver.executeCdpCommand(

@@ -219,6 +219,30 @@ class PageTest {
     assertThat(browser.line("#cards"))
         .contains("node-2 unknown", "Planned owner of 1 192.168.1.211");
     assertThat(browser.text("#addresses tbody")).contains("unknown (planned: node-2) node-1");
+    assertThat(browser.line("#pools"))
+        .contains("2 in use, 9 free")
+        .containsPattern("is \\d+ s old");
+    assertThat(browser.line("#pending")).contains("default/wish").containsPattern("is \\d+ s old");
+
+    browser.reload();
+    await().until(() -> browser.text("#freshness").equals("Live"));
+    assertThat(browser.text("#pools .note")).startsWith("Unknown");
+    assertThat(browser.text("#pending .note")).startsWith("Unknown");
+  }
+
+  @Test
+  void startingSpeaker_leavesTheLastData_andThePageGivesItsAge() {
+    say(first, StateSection.READY, "false");
+    say(first, StateSection.SPEAKER, "{\"node\": \"node-1\", \"justStarted\": true}");
+    say(first, StateSection.PLAN, "{}");
+
+    await()
+        .until(
+            () ->
+                String.valueOf(browser.run("return document.querySelector('#failure').textContent"))
+                    .contains("this speaker is starting"));
+    assertThat(browser.text("#age")).containsPattern("its data is \\d+ s old");
+    assertThat(browser.text("#summary")).isEqualTo("2 nodes, 3 addresses; node-2 allocates");
   }
 
   @Test
@@ -282,7 +306,8 @@ class PageTest {
   void keyboard_findsAnAddress() {
     browser.focused().sendKeys(Keys.TAB);
     browser.focused().sendKeys("node-1");
-    assertThat(browser.text("#addresses tbody").lines()).hasSize(2);
+    assertThat(browser.text("#addresses tbody").lines())
+        .containsExactly("192.168.1.210 default/web node-1 node-2");
     browser.focused().sendKeys(" is not there");
     assertThat(browser.text("#addresses .note")).isEqualTo("None.");
   }

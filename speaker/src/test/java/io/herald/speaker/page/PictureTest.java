@@ -55,7 +55,8 @@ class PictureTest {
       assertThat(browser.count("#arrows path")).isEqualTo(2);
       assertThat(browser.run("return window.flights")).isEqualTo(2L);
       assertThat(browser.line("#moves ol"))
-          .endsWith("node-0 → node-1, node-2 10.0.0.1, 10.0.0.4 node-0 went down");
+          .endsWith(
+              "node-0 → node-1, node-2 10.0.0.1 shop/web-0 10.0.0.4 shop/web-3 node-0 went down");
 
       cluster.explainMoves("which <img src=x>");
       await().until(() -> browser.line("#moves ol").contains("node-0, which <img src=x>"));
@@ -83,6 +84,9 @@ class PictureTest {
       await().until(() -> browser.run("return document.getAnimations().length").equals(0L));
       browser.picture(Path.of("target/page/largest.png"));
 
+      browser.click("#moves .more");
+      assertThat(browser.count("#moves .address")).isEqualTo(42);
+
       browser.click("[data-address='10.0.0.2']");
       assertThat(card(1)).endsWith("Announces 1 10.0.0.2 shop/web-1");
       assertThat(card(3)).endsWith("10.0.0.2 no. 2");
@@ -97,7 +101,14 @@ class PictureTest {
     try (var cluster = new ScriptedCluster(3, 6)) {
       open(cluster);
     }
-    await().until(() -> browser.text("#freshness").contains("may be out of date"));
+    await().until(() -> browser.text("#freshness").equals("Not live"));
+    assertThat(browser.text("#outdated")).containsPattern("its data is \\d+ s old");
+    browser.look(390, 400, "light");
+    browser.run("scrollTo(0, 600)");
+    assertThat(
+            browser.run("return document.querySelector('#outdated').getBoundingClientRect().top"))
+        .as("the notice stays on the screen")
+        .isEqualTo(0L);
     assertThat(browser.count(".stale .node")).isEqualTo(3);
   }
 }

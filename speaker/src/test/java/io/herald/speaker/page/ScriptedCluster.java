@@ -18,9 +18,14 @@ import java.util.stream.IntStream;
  * run. The first node can fail, the last one allocates, and the first address is spread.
  */
 final class ScriptedCluster implements AutoCloseable {
+  /** The index of the only IPv6 address. */
+  private static final int IPV6_INDEX = 2000;
+
   private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
   private final int nodes;
   private final int addresses;
+  private final Map<Integer, List<String>> names = new HashMap<>();
+  private List<String> pending = List.of();
   private boolean failed;
   private List<Map<String, String>> moves = List.of();
 
@@ -41,6 +46,16 @@ final class ScriptedCluster implements AutoCloseable {
   /** The standbys take over, but the allocator has not noticed yet. */
   synchronized void failFirstNode() {
     failed = true;
+  }
+
+  /** Replaces the Services of the address with this index. */
+  synchronized void share(int index, String... services) {
+    names.put(index, List.of(services));
+  }
+
+  /** Sets the Services that have no address, each of which is also a problem. */
+  synchronized void pending(List<String> services) {
+    pending = services;
   }
 
   synchronized void explainMoves(String cause) {
@@ -69,6 +84,9 @@ final class ScriptedCluster implements AutoCloseable {
   }
 
   private static String address(int index) {
+    if (index == IPV6_INDEX) {
+      return "fd00:1::a";
+    }
     return "10.0." + index / 250 + "." + (index % 250 + 1);
   }
 
@@ -92,7 +110,7 @@ final class ScriptedCluster implements AutoCloseable {
             .toList();
     JsonObject cluster =
         new Gson().toJsonTree(Map.of("plan", plan, "members", members)).getAsJsonObject();
-    Overview.addProblemsAndStatuses(cluster, 8558);
+    Overview.addProblemsAndStatuses(cluster, new RosterCache.Known(Roster.EMPTY, true), 8558);
     return cluster.toString().getBytes(StandardCharsets.UTF_8);
   }
 
@@ -101,7 +119,7 @@ final class ScriptedCluster implements AutoCloseable {
         "address",
         address(index),
         "services",
-        List.of("shop/web-" + index),
+        names.getOrDefault(index, List.of("shop/web-" + index)),
         "candidates",
         candidates(index).stream().map(node -> Map.of("node", name(node))).toList());
   }
@@ -118,8 +136,27 @@ final class ScriptedCluster implements AutoCloseable {
             .toList());
     state.put("spread", Map.of("addresses", List.of(share)));
     state.put("downNodes", failed ? List.of(name(0)) : List.of());
-    state.put("allocator", Map.of("holding", node == nodes - 1, "moves", moves));
+    if (node == nodes - 1) {
+      state.put("allocator", allocator());
+    }
     return state;
+  }
+
+  private Map<String, Object> allocator() {
+    String reason = "the pool that the Service asks for does not exist";
+    var pool =
+        Map.of(
+            "pool", "small",
+            "addresses", List.of("10.0.0.9-10.0.0.11"),
+            "free", List.of(),
+            "reserved", List.of());
+    return Map.of(
+        "holding", true,
+        "moves", moves,
+        "pools", List.of(),
+        "ranges", List.of(pool),
+        "unassigned",
+            pending.stream().map(name -> Map.of("service", name, "reason", reason)).toList());
   }
 
   private static void send(HttpExchange request, String type, byte[] body) throws IOException {
