@@ -41,6 +41,7 @@ final class KubectlRunner {
   KubectlRunner(Kubeconfig kubeconfig, Path folder) {
     this.program = new KubectlProgram(kubeconfig, System.getenv());
     this.folder = folder;
+    program.kubercWarning().ifPresent(warning -> System.err.println("Warning: " + warning));
   }
 
   /** Writes objects to a temporary file, and returns its path for the option {@code -f}. */

@@ -1,5 +1,6 @@
 package io.herald.kubernetes.client;
 
+import java.io.InputStream;
 import io.herald.runtime.threads.Threads;
 import java.io.File;
 import java.io.IOException;
@@ -31,19 +32,34 @@ public record KubectlProgram(Kubeconfig kubeconfig, Map<String, String> environm
   /** The fields of a kuberc file that change what a command does. */
   private static final List<String> PREFERENCES = List.of("aliases", "defaults", "overrides");
 
-  /** Returns the kubectl that has started this plugin, or else the one in the PATH. */
-  private Optional<Path> executable() {
+  /**
+   * Returns the words that start kubectl, or none if it is missing. The kubectl that has started
+   * this plugin is preferred. With k3s and k0s, {@code KUBECTL_PATH} names the distribution's own
+   * program, which acts as kubectl only under that name or with that argument.
+   */
+  private List<String> launcher() {
+    Optional<Path> parent =
+        executable(Stream.of(Path.of(environment.getOrDefault("KUBECTL_PATH", ""))));
+    String name = parent.map(file -> String.valueOf(file.getFileName())).orElse("");
     Stream<Path> inPath =
         Stream.of(environment.getOrDefault("PATH", "").split(File.pathSeparator))
             .map(directory -> Path.of(directory, "kubectl"));
-    return Stream.concat(Stream.of(Path.of(environment.getOrDefault("KUBECTL_PATH", ""))), inPath)
+    Optional<Path> kubectl = name.startsWith("kubectl") ? parent : executable(inPath);
+    if (kubectl.isEmpty() && (name.startsWith("k3s") || name.startsWith("k0s"))) {
+      return List.of(parent.orElseThrow().toString(), "kubectl");
+    }
+    return kubectl.or(() -> parent).map(Path::toString).stream().toList();
+  }
+
+  private static Optional<Path> executable(Stream<Path> files) {
+    return files
         .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
         .findFirst()
         .map(Path::toAbsolutePath);
   }
 
   public boolean isInstalled() {
-    return executable().isPresent();
+    return !launcher().isEmpty();
   }
 
   /**
@@ -53,8 +69,10 @@ public record KubectlProgram(Kubeconfig kubeconfig, Map<String, String> environm
    * @param folder a directory for temporary files, which only this user can read
    */
   public ProcessBuilder command(Path folder, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(executable().orElseThrow(() -> new IOException("kubectl is missing")).toString());
+    List<String> command = new ArrayList<>(launcher());
+    if (command.isEmpty()) {
+      throw new IOException("kubectl is missing");
+    }
     command.addAll(List.of(arguments));
     kubeconfig.file().ifPresent(file -> command.add("--kubeconfig=" + file));
     kubeconfig.context().ifPresent(context -> command.add("--context=" + context));
@@ -68,8 +86,27 @@ public record KubectlProgram(Kubeconfig kubeconfig, Map<String, String> environm
             builder.environment().put(name, value);
           }
         });
-    builder.environment().put("KUBERC", kuberc(folder));
+    // An unreadable default kuberc is left to kubectl, which only warns about it. Turning it off
+    // could drop a policy on login programs that kubectl can still read.
+    if (kubercWarning().isEmpty()) {
+      builder.environment().put("KUBERC", kuberc(folder));
+    }
     return builder;
+  }
+
+  /**
+   * Returns why the default kuberc cannot be read. A file that {@code KUBERC} names causes no
+   * warning, because it makes {@link #command} fail.
+   */
+  public Optional<String> kubercWarning() {
+    try {
+      if (environment.getOrDefault("KUBERC", "").isEmpty()) {
+        usersKuberc();
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of("cannot read your kuberc: " + e.getMessage());
+    }
   }
 
   /**
@@ -98,9 +135,9 @@ public record KubectlProgram(Kubeconfig kubeconfig, Map<String, String> environm
     if (named.equals("off") || !Files.isRegularFile(file)) {
       return Map.of();
     }
-    try {
+    try (InputStream content = Files.newInputStream(file)) {
       Yaml yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
-      for (Object document : yaml.loadAll(Files.readString(file))) {
+      for (Object document : yaml.loadAll(content)) {
         if (document instanceof Map<?, ?> fields && "Preference".equals(fields.get("kind"))) {
           return fields;
         }

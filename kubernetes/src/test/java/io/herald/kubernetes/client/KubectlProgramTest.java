@@ -1,5 +1,9 @@
 package io.herald.kubernetes.client;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -47,11 +51,46 @@ class KubectlProgramTest {
     return String.valueOf(kubectl().command(folder).environment().get("KUBERC"));
   }
 
-  @Test
-  void kubectlPath_isPreferredToThePath() throws IOException {
-    environment.put("KUBECTL_PATH", script("other").toString());
+  @ParameterizedTest
+  @CsvSource({
+    // The program in KUBECTL_PATH, whether the PATH has kubectl, and the command.
+    "kubectl-1.34, true,  kubectl-1.34",
+    "k3s,          true,  kubectl",
+    "k0s,          true,  kubectl",
+    "k3s,          false, k3s kubectl",
+    "k0s,          false, k0s kubectl",
+    "oc,           false, oc",
+  })
+  void kubectlPath_isUsedSoThatItActsAsKubectl(String parent, boolean inPath, String expected)
+      throws IOException {
+    environment.put("KUBECTL_PATH", script(parent).toString());
+    if (!inPath) {
+      Files.delete(folder.resolve("kubectl"));
+    }
 
-    assertThat(kubectl().command(folder).command()).containsExactly(folder + "/other");
+    assertThat(String.join(" ", kubectl().command(folder).command()))
+        .isEqualTo(folder + "/" + expected);
+  }
+
+  @Test
+  void kuberc_withASyntaxError_isLeftToKubectl_unlessKubercNamesIt() throws IOException {
+    assertThat(kubercFor("defaults: [")).isEqualTo(String.valueOf(System.getenv("KUBERC")));
+    assertThat(kubectl().kubercWarning().orElseThrow()).contains(".kube/kuberc is invalid");
+
+    environment.put("KUBERC", folder + "/.kube/kuberc");
+    assertThatIOException()
+        .isThrownBy(() -> kubectl().command(folder))
+        .withMessageContaining(".kube/kuberc is invalid");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void kuberc_asWindowsSavesIt_keepsItsPolicy(String charset) throws IOException {
+    String text = "\uFEFF" + SERVER_SIDE + "credentialPluginPolicy: DenyAll\n";
+    Files.write(folder.resolve(".kube/kuberc"), text.replace("\n", "\r\n").getBytes(charset));
+
+    assertThat(kubectl().command(folder).environment()).containsEntry("KUBERC", folder + "/kuberc");
+    assertThat(folder.resolve("kuberc")).content().contains("DenyAll");
   }
 
   @Test
