@@ -68,11 +68,34 @@ class ManagingToolTest {
     "argo-label,       none,                      ARGO_CD,            '',            false",
     "argo helm,        secrets/herald-system,     HELM,               herald-system, true",
     "instance,         apis applications/ops,     ARGO_CD,            ops,           true",
+    "instance,         apis applications/remote,  MANIFESTS,          '',            true",
+    "instance helm,    apis applications/remote secrets/ops, HELM,    ops,           true",
+    "argo,             apis applications/remote,  ARGO_CD,            remote,        false",
     "instance,         none,                      MANIFESTS,          '',            true",
   })
   void metadata_counts_unlessItsObjectIsKnownToBeGone(
       String marks, String contents, ManagingTool.Kind kind, String namespace, boolean confirmed)
       throws IOException {
+    assertThat(find(marks, contents, false))
+        .returns(kind, ManagingTool::kind)
+        .returns(namespace, ManagingTool::namespace)
+        .returns(confirmed, ManagingTool::confirmed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "helm,        secrets/herald-system, HELM,      false",
+    "helm marker, secrets/herald-system, HELM,      true",
+    "helm marker, none,                  INSTALLER, true",
+  })
+  void advice_readsHelmsRecords_onlyIfTheInstallerHasMarkedTheDaemonSetToo(
+      String marks, String contents, ManagingTool.Kind kind, boolean confirmed) throws IOException {
+    assertThat(find(marks, contents, true))
+        .returns(kind, ManagingTool::kind)
+        .returns(confirmed, ManagingTool::confirmed);
+  }
+
+  private ManagingTool find(String marks, String contents, boolean forAdvice) throws IOException {
     try (FakeCluster cluster = new FakeCluster((pod, token) -> new Answer(404, "{}"))) {
       for (String item : contents.split(" ", -1)) {
         add(cluster, item);
@@ -83,10 +106,10 @@ class ManagingToolTest {
               .formatted(select(marks, ANNOTATIONS), select(marks, LABELS)));
       Path file = Path.of(cluster.option(folder).replace("--kubeconfig=", ""));
       try (ClusterAccess access = ClusterAccess.open(Kubeconfig.at(file))) {
-        assertThat(ManagingTool.of(access, Tree.of(cluster.get("daemonsets/speaker"))))
-            .returns(kind, ManagingTool::kind)
-            .returns(namespace, ManagingTool::namespace)
-            .returns(confirmed, ManagingTool::confirmed);
+        Tree daemonSet = Tree.of(cluster.get("daemonsets/speaker"));
+        return forAdvice
+            ? ManagingTool.forAdvice(access, daemonSet)
+            : ManagingTool.of(access, daemonSet);
       }
     }
   }
@@ -117,9 +140,11 @@ class ManagingToolTest {
       byte[] data = Base64.getEncoder().encode(release.toByteArray());
       String text =
           new String(parts[0].equals("secrets") ? Base64.getEncoder().encode(data) : data, UTF_8);
+      String server = parts[1].equals("remote") ? "edge.example" : "kubernetes.default.svc";
       cluster.put(
           parts[0] + "/lb",
-          "{metadata: {name: lb, namespace: %s}, data: {release: '%s'}}".formatted(parts[1], text));
+          "{metadata: {name: lb, namespace: %s}, data: {release: '%s'}, spec: {destination: {server: 'https://%s'}}}"
+              .formatted(parts[1], text, server));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.commands.client;
 
+import java.util.Comparator;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
@@ -20,7 +21,8 @@ import java.util.zip.GZIPInputStream;
  * @param name the name of the release, HelmRelease, Kustomization or Application
  * @param namespace the namespace of that object, or empty if it is unknown
  * @param confirmed false if only the DaemonSet's metadata names that object, because the user may
- *     not read it, or because the tool does not run in this cluster
+ *     not read it, because the tool does not run in this cluster, or because the Application of
+ *     that name has another destination
  */
 public record ManagingTool(Kind kind, String name, String namespace, boolean confirmed) {
 
@@ -52,8 +54,22 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
    * the object that they name is known to be gone.
    */
   public static ManagingTool of(ClusterAccess cluster, Tree daemonSet) throws AccessException {
+    return find(cluster, daemonSet, helm(cluster, daemonSet.at("metadata"), true));
+  }
+
+  /**
+   * Finds the tool for the wording of advice. Helm's records are Secrets in any namespace, so they
+   * are read only if both Helm and the installer have marked the DaemonSet.
+   */
+  public static ManagingTool forAdvice(ClusterAccess cluster, Tree daemonSet)
+      throws AccessException {
+    boolean marked = InstallRecord.isMarked(daemonSet);
+    return find(cluster, daemonSet, helm(cluster, daemonSet.at("metadata"), marked));
+  }
+
+  private static ManagingTool find(
+      ClusterAccess cluster, Tree daemonSet, Optional<ManagingTool> helm) throws AccessException {
     Tree labels = daemonSet.at("metadata", "labels");
-    Optional<ManagingTool> helm = helm(cluster, daemonSet.at("metadata"));
     List<ManagingTool> tools = new ArrayList<>();
     // Flux stores Helm's records in this cluster, even if it runs in another.
     Optional<ManagingTool> release =
@@ -63,7 +79,7 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
     flux(cluster, Kind.FLUX_KUSTOMIZATION, labels).ifPresent(tools::add);
     String id = daemonSet.at("metadata", "annotations").text(ARGO_ID).replaceFirst(":.*", "");
     argo(cluster, id.isEmpty() ? labels.text(ARGO_LABEL) : id).ifPresent(tools::add);
-    // Other tools also set this label, so it counts only if the Application is found.
+    // Other tools also set this label, so it counts only if an Application for this cluster is found.
     argo(cluster, labels.text("app.kubernetes.io/instance"))
         .filter(ManagingTool::confirmed)
         .ifPresent(tools::add);
@@ -98,10 +114,12 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
       String api = cluster.get("/apis/" + kind.group).at("preferredVersion").text("groupVersion");
       Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
       return cluster.list("/apis/" + api + "/" + kind.resource, byName).stream()
-          .map(object -> object.at("metadata").text("namespace"))
-          .filter(found -> namespace.isEmpty() || found.equals(namespace))
-          .findFirst()
-          .map(found -> new ManagingTool(kind, name, found, true));
+          .map(
+              object ->
+                  new ManagingTool(
+                      kind, name, object.at("metadata").text("namespace"), isFor(cluster, object)))
+          .filter(found -> namespace.isEmpty() || found.namespace.equals(namespace))
+          .max(Comparator.comparing(ManagingTool::confirmed));
     } catch (AccessException e) {
       if (e.isDenied() || e.isNotFound()) {
         return Optional.of(new ManagingTool(kind, name, namespace, false));
@@ -110,14 +128,32 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
     }
   }
 
-  /** Looks for Helm's records. If the user may not list them, they are assumed to exist. */
-  private static Optional<ManagingTool> helm(ClusterAccess cluster, Tree metadata)
+  /** Returns false for an Application whose destination seems to be another cluster. */
+  private static boolean isFor(ClusterAccess cluster, Tree object) {
+    Tree destination = object.at("spec", "destination");
+    String server = destination.text("server");
+    return server.isEmpty()
+        ? List.of("", "in-cluster").contains(destination.text("name"))
+        : server.startsWith("https://kubernetes.default") || server.equals(cluster.server());
+  }
+
+  /**
+   * Looks for Helm's records. They are assumed to exist if {@code verify} is false, or if the user
+   * may not list them.
+   */
+  private static Optional<ManagingTool> helm(ClusterAccess cluster, Tree metadata, boolean verify)
       throws AccessException {
     String name = metadata.at("annotations").text("meta.helm.sh/release-name");
     if (name.isEmpty()) {
       return Optional.empty();
     }
     String own = metadata.text("namespace");
+    String annotated = metadata.at("annotations").text("meta.helm.sh/release-namespace");
+    Optional<ManagingTool> assumed =
+        Optional.of(new ManagingTool(Kind.HELM, name, annotated.isEmpty() ? own : annotated, false));
+    if (!verify) {
+      return assumed;
+    }
     try {
       for (String resource : List.of("secrets", "configmaps")) {
         Map<String, String> records = Map.of("labelSelector", "owner=helm,name=" + name);
@@ -131,7 +167,7 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
       return Optional.empty();
     } catch (AccessException e) {
       if (e.isDenied()) {
-        return Optional.of(new ManagingTool(Kind.HELM, name, own, false));
+        return assumed;
       }
       throw e;
     }

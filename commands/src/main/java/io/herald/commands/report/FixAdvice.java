@@ -44,7 +44,7 @@ public record FixAdvice(
     try {
       Optional<Tree> daemonSet = client.daemonSet();
       if (daemonSet.isPresent()) {
-        ManagingTool tool = ManagingTool.of(client.cluster(), daemonSet.get());
+        ManagingTool tool = ManagingTool.forAdvice(client.cluster(), daemonSet.get());
         boolean chart = tool.usesHelm() || (tool.usesGit() && isFromChart(daemonSet.get()));
         return new FixAdvice(
             Optional.of(tool), chart, client.namespace(), !Version.releaseImage().isEmpty());
