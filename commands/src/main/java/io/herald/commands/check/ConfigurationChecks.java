@@ -148,6 +148,16 @@ final class ConfigurationChecks {
         || documents.find(problem.object()).isPresent()) {
       return problem;
     }
+    for (Document document : documents.all()) {
+      if (InputFiles.inValues(document.content()).isPresent()) {
+        return new ConfigurationProblem(
+            document.ref(),
+            "",
+            "the pools are in its Helm value configInline, which Herald's chart does not support",
+            "save those values as a file, and turn it into resources with kubectl herald convert -f",
+            problem.severity());
+      }
+    }
     return documents.all().stream()
         .filter(Document::asWritten)
         .findFirst()

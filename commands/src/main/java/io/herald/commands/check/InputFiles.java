@@ -50,7 +50,9 @@ final class InputFiles {
         for (Path file : files(Path.of(name), names, notes)) {
           String text = DocumentReader.decode(file.toString(), content(file));
           List<Document> found = DocumentReader.read(file.toString(), text);
-          if (Files.isDirectory(Path.of(name)) && isOfAnotherTool(file, found)) {
+          if (found.isEmpty()) {
+            notes.accept("skipped " + file + ": it is empty, or has only comments");
+          } else if (Files.isDirectory(Path.of(name)) && isOfAnotherTool(file, found)) {
             notes.accept(
                 "skipped " + file + ": it has no Kubernetes object and no MetalLB configuration");
           } else {
@@ -77,9 +79,6 @@ final class InputFiles {
    * skipped. Examples are Helm's Chart.yaml, and a values.yaml without MetalLB's configuration.
    */
   private static boolean isOfAnotherTool(Path file, List<Document> found) {
-    if (found.isEmpty()) {
-      return false;
-    }
     JsonObject first = found.get(0).content();
     if (file.getFileName().toString().equals("Chart.yaml")) {
       return !first.has("kind");
@@ -100,7 +99,7 @@ final class InputFiles {
    * under any key. Other charts may use {@code configInline} too, so a nested one counts only if it
    * has keys such as {@code address-pools}.
    */
-  private static Optional<JsonObject> inValues(JsonObject values) {
+  static Optional<JsonObject> inValues(JsonObject values) {
     if (values.get(IN_VALUES) instanceof JsonObject configuration) {
       return Optional.of(configuration);
     }

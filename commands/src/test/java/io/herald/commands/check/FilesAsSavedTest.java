@@ -139,6 +139,30 @@ class FilesAsSavedTest {
   }
 
   @Test
+  void poolsInTheValuesOfAHelmRelease_areNamed() throws Exception {
+    String release =
+        """
+        apiVersion: helm.toolkit.fluxcd.io/v2
+        kind: HelmRelease
+        metadata: {name: metallb}
+        spec:
+          values:
+            configInline:
+              address-pools: [{name: a, protocol: layer2, addresses: [10.0.0.0/24]}]
+        """;
+    commands.herald("check", "-f", commands.file("release.yaml", release));
+    assertThat(commands.out()).contains("Helm value configInline", "convert");
+  }
+
+  @Test
+  void anEmptyFileBesideAValidOne_isNamed() throws Exception {
+    String empty = commands.file("empty.yaml", "# later\n");
+    assertThat(commands.herald("check", "-f", commands.file("a.yaml", CONFIG), "-f", empty))
+        .isZero();
+    assertThat(commands.err()).contains("empty.yaml: it is empty");
+  }
+
+  @Test
   void everyCommand_reportsAMarkdownCodeFence() throws Exception {
     String file = commands.file("fence.yaml", "```yaml\n" + CONFIG + "```\n");
     for (String command : List.of("check", "convert", "plan")) {

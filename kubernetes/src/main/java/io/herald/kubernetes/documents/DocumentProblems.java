@@ -181,7 +181,7 @@ public final class DocumentProblems {
           document,
           "metadata.name",
           "Herald reads the ConfigMap \"" + configMap + "\" only",
-          "rename this ConfigMap, or pass its name with --config");
+          "rename this ConfigMap, or give its name to the speakers in HERALD_SERVICES_CONFIG_MAP and to this command with --config");
     } else if (isMeantForUs) {
       checkNamespace(document);
     }
