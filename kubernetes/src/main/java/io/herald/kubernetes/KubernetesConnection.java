@@ -27,6 +27,7 @@ import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.api.WriteProblem;
 import io.herald.model.meta.ObjectRef;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.io.IOException;
@@ -136,8 +137,8 @@ public final class KubernetesConnection implements KubernetesApi {
               ProblemCode.TOKEN_REJECTED,
               Problem.CLUSTER,
               "the API server rejects the tokens of the speakers' pods, as it does after their ServiceAccount was deleted or replaced",
-              "check that the ServiceAccount exists, and run kubectl -n %s rollout restart daemonset/speaker"
-                  .formatted(settings.namespace())));
+              Fix.text("check that the ServiceAccount exists, and ")
+                  .then(Fix.restart(settings.namespace(), "speaker"))));
     }
     String kinds =
         Stream.concat(
@@ -152,8 +153,10 @@ public final class KubernetesConnection implements KubernetesApi {
               ProblemCode.PERMISSION_MISSING,
               Problem.CLUSTER,
               "the speakers have no permission to read " + kinds,
-              "install Herald again, or bind the ClusterRole and the Role herald-speaker to its service account in "
-                  + settings.namespace()));
+              Fix.REINSTALL.then(
+                  Fix.edit(
+                      ", or bind the ClusterRole and the Role herald-speaker to its service account in "
+                          + settings.namespace()))));
     }
     watches.stream()
         .flatMap(watch -> watch.lastingFailures(System.nanoTime()))
@@ -171,7 +174,9 @@ public final class KubernetesConnection implements KubernetesApi {
               ProblemCode.PERMISSION_MISSING,
               Problem.CLUSTER,
               "the speakers may not use the Secret herald-addresses, so a new allocator forgets former addresses and moves",
-              "install Herald again, or allow get and update on that Secret in the Role herald-speaker"));
+              Fix.REINSTALL.then(
+                  Fix.edit(
+                      ", or allow get and update on that Secret in the Role herald-speaker"))));
     }
     writeProblem().ifPresent(found -> problems.add(found.on(settings.lease().identity())));
     return problems;

@@ -7,6 +7,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
@@ -105,10 +106,15 @@ public final class AllocatorProblems {
 
   private static Problem warning(ConfigurationProblem found) {
     String object = found.object().toString();
+    // A ConfigurationProblem has only text, and this is its one fix that depends on the
+    // installation.
+    Fix fix =
+        found.fix().equals(Unannounced.ADD_FRR.toString())
+            ? Unannounced.ADD_FRR
+            : Fix.text(found.fix());
     return found.waiting()
         ? Problem.warning(ProblemCode.CHANGE_WAITING, object, found.description(), found.fix())
-        : Problem.warning(
-            ProblemCode.CONFIGURATION_WARNING, object, found.description(), found.fix());
+        : Problem.warning(ProblemCode.CONFIGURATION_WARNING, object, found.description(), fix);
   }
 
   /**
@@ -231,7 +237,7 @@ public final class AllocatorProblems {
         .filter(why -> why.cause() != Unannounced.Cause.NO_ENDPOINTS)
         .map(
             why ->
-                Problem.error(ProblemCode.NOT_ANNOUNCED, name(service), why.message(), why.fix())
+                Problem.error(ProblemCode.NOT_ANNOUNCED, name(service), why.message(), why.remedy())
                     .warningIf(shown != null && shown.holds()));
   }
 
@@ -446,8 +452,11 @@ public final class AllocatorProblems {
                         ProblemCode.NOT_SPREAD,
                         name(service),
                         "not spread: " + cause,
-                        "correct that (see docs/spreading.md), or remove the annotation "
-                            + ServiceAnnotation.SPREAD.key())));
+                        conditionFix(
+                            service,
+                            ServiceCondition.SPREAD,
+                            "spreading",
+                            ServiceAnnotation.SPREAD))));
     service
         .failure(ServiceCondition.VIRTUAL_MAC)
         .ifPresent(
@@ -457,9 +466,20 @@ public final class AllocatorProblems {
                         ProblemCode.NO_VIRTUAL_MAC,
                         name(service),
                         "no virtual MAC address: " + cause,
-                        "correct that (see docs/failover.md), or remove the annotation "
-                            + ServiceAnnotation.VIRTUAL_MAC.key())));
+                        conditionFix(
+                            service,
+                            ServiceCondition.VIRTUAL_MAC,
+                            "failover",
+                            ServiceAnnotation.VIRTUAL_MAC))));
     return problems;
+  }
+
+  private static Fix conditionFix(
+      Service service, String type, String page, ServiceAnnotation annotation) {
+    ServiceCondition condition = service.conditions().get(type);
+    boolean off = condition != null && condition.reason().equals("NotEnabled");
+    return (off ? Fix.ENABLE_SPREAD : Fix.text("correct that"))
+        .then(" (see docs/%s.md), or remove the annotation %s".formatted(page, annotation.key()));
   }
 
   /** Returns a problem for each DHCP lease of a pool whose last renewal has failed. */
@@ -553,10 +573,13 @@ public final class AllocatorProblems {
                                 "the gateway "
                                     + pass.gatewayOf(planned.address())
                                     + " is not used: the speaker does not run the node rules",
-                                "turn on the node rules with bin/install --node-rules or the Helm value speaker.nodeRules.enabled=true, or remove the annotation "
-                                    + AddressPool.GATEWAY
-                                    + " of "
-                                    + poolOf(planned.address()))))
+                                Fix.text("to turn on the node rules, ")
+                                    .then(Fix.ENABLE_NODE_RULES)
+                                    .then(
+                                        "; or remove the annotation "
+                                            + AddressPool.GATEWAY
+                                            + " of "
+                                            + poolOf(planned.address())))))
         .distinct();
   }
 

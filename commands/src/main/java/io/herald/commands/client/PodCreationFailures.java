@@ -1,6 +1,7 @@
 package io.herald.commands.client;
 
 import io.herald.kubernetes.access.Tree;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.view.SpeakerPod;
@@ -85,22 +86,24 @@ public final class PodCreationFailures {
         "DaemonSet " + namespace + "/" + name,
         "it cannot create the speakers' pods (FailedCreate): "
             + message.replace("(combined from similar events): ", ""),
-        "%s. Then run kubectl -n %s rollout restart daemonset/%s"
-            .formatted(remedy(namespace, message), namespace, name));
+        remedy(namespace, message).then(". Then ").then(Fix.restart(namespace, name)));
   }
 
   /** Returns what to do about the API server's reason for refusing a speaker's pod. */
-  public static String remedy(String namespace, String message) {
+  public static Fix remedy(String namespace, String message) {
     if (message.contains("violates PodSecurity")) {
-      return "run kubectl label --overwrite namespace %s pod-security.kubernetes.io/enforce=privileged"
-          .formatted(namespace);
+      return Fix.text(
+          "run kubectl label --overwrite namespace %s pod-security.kubernetes.io/enforce=privileged"
+              .formatted(namespace));
     }
     if (message.matches(
         "(?s).*(quota|resources\\.(requests|limits)|usage per (Container|Pod)).*")) {
-      return "change the LimitRange or the ResourceQuota in namespace %s, or set resources in the DaemonSet to values that it allows"
-          .formatted(namespace);
+      return Fix.edit(
+          "change the LimitRange or the ResourceQuota in namespace %s, or set resources in the DaemonSet to values that it allows"
+              .formatted(namespace));
     }
-    return "remove the cause that the message names. If it is an admission policy or a webhook, exempt the namespace %s from it, because speakers need the host's network"
-        .formatted(namespace);
+    return Fix.text(
+        "remove the cause that the message names. If it is an admission policy or a webhook, exempt the namespace %s from it, because speakers need the host's network"
+            .formatted(namespace));
   }
 }

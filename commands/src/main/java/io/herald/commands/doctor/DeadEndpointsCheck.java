@@ -1,6 +1,7 @@
 package io.herald.commands.doctor;
 
 import io.herald.kubernetes.access.Tree;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.view.Speakers;
@@ -16,7 +17,6 @@ import java.util.stream.Collectors;
 public final class DeadEndpointsCheck {
 
   private static final String POLICY = "herald-dead-endpoints";
-  private static final String FOLDER = "kubectl apply -k manifests/dead-endpoints/";
   private static final String CONSEQUENCE =
       ": when a node dies, Services send connections to its pods for about 50 s";
 
@@ -95,8 +95,9 @@ public final class DeadEndpointsCheck {
     }
     return warning(
         UNRESTRICTED,
-        "kubectl delete clusterrolebinding %s, or remove the speakers from its subjects if others need it"
-            .formatted(String.join(" ", permissions.patchBindings())));
+        Fix.edit(
+            "kubectl delete clusterrolebinding %s, or remove the speakers from its subjects if others need it"
+                .formatted(String.join(" ", permissions.patchBindings()))));
   }
 
   /**
@@ -113,12 +114,10 @@ public final class DeadEndpointsCheck {
         permitted
             ? UNRESTRICTED
             : "the speakers have no permission to withdraw dead endpoints" + CONSEQUENCE;
-    String folder =
-        permissions.namespace().equals("metallb-system") ? "right-in-metallb-system" : "right";
-    return warning(reason, FOLDER + "policy && " + FOLDER + folder);
+    return warning(reason, Fix.permitDeadEndpoints(permissions.namespace()));
   }
 
-  private static Optional<Problem> warning(String reason, String fix) {
+  private static Optional<Problem> warning(String reason, Fix fix) {
     return Optional.of(
         Problem.warning(ProblemCode.DEAD_ENDPOINTS_SETUP, Problem.CLUSTER, reason, fix));
   }

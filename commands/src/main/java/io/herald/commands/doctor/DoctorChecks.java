@@ -6,6 +6,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
@@ -146,7 +147,7 @@ public final class DoctorChecks {
               Problem.CLUSTER,
               "it has %d speakers, and Herald supports %d"
                   .formatted(speakers.all().size(), MAX_SPEAKERS),
-              "run the speakers on fewer nodes, with a nodeSelector in their DaemonSet"));
+              Fix.edit("run the speakers on fewer nodes, with a nodeSelector in their DaemonSet")));
     }
     if (input.nodes().size() > MAX_NODES) {
       findings.add(
@@ -178,8 +179,11 @@ public final class DoctorChecks {
                               report.node(),
                               "its interface %s has received no ARP or NDP, although %s in the same subnet has"
                                   .formatted(link.name(), other.node()),
-                              "check the switch, the VLAN and the hypervisor's port security; if that"
-                                  + " drops broadcasts, set HERALD_NETWORK_PROMISCUOUS=true in the ConfigMap herald-settings. If the node is on another network with the same subnet, leave it out with spec.nodeSelectors of the L2Advertisement")));
+                              Fix.text(
+                                      "check the switch, the VLAN and the hypervisor's port security; if that drops broadcasts, ")
+                                  .then(Fix.setting("HERALD_NETWORK_PROMISCUOUS", "true"))
+                                  .then(
+                                      ". If the node is on another network with the same subnet, leave it out with spec.nodeSelectors of the L2Advertisement"))));
         }
       }
     }

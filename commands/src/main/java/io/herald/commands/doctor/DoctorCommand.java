@@ -125,13 +125,12 @@ public final class DoctorCommand extends ClusterSubcommand {
     List<String> replies = returnPathNotes(client, progress, speakers);
     ReportedChecks checks = new ReportedChecks(speakers);
     List<String> notes = new ArrayList<>(checks.dataPlaneNotes());
-    NodeRulesNotes.note(speakers).ifPresent(notes::add);
+    NodeRulesNotes.note(speakers, advice).ifPresent(notes::add);
     update.ifPresent(notes::add);
     ApiServerAddressCheck.finding(kubeProxyConfig(client), speakers.plan())
         .ifPresent(findings::add);
     findings.sort(Comparator.comparing(Problem::severity));
     findings.replaceAll(advice::adapt);
-    notes.replaceAll(advice::adapt);
     ApiRecordsOutput apiRecords = ApiRecordsOutput.read(client, progress, statuses);
     if (findings.isEmpty() && output.isTable()) {
       printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");

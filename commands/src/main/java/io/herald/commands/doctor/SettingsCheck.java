@@ -3,6 +3,7 @@ package io.herald.commands.doctor;
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.speaker.settings.MetalLbVariables;
@@ -227,9 +228,8 @@ public final class SettingsCheck {
                 "ConfigMap " + source(daemonSet).orElseThrow(),
                 "the change of %s has no effect yet, because speakers read their settings only when they start"
                     .formatted(String.join(", ", variables)),
-                "run kubectl -n %s rollout restart daemonset/%s"
-                    .formatted(
-                        daemonSet.at("metadata").text("namespace"),
-                        daemonSet.at("metadata").text("name"))));
+                Fix.restart(
+                    daemonSet.at("metadata").text("namespace"),
+                    daemonSet.at("metadata").text("name"))));
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.commands.doctor;
 
 import io.herald.kubernetes.access.Tree;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.util.List;
@@ -70,7 +71,6 @@ public final class UntoleratedTaints {
             problem.message()
                 + "; the speakers do not tolerate the taint "
                 + String.join(", ", keys),
-            "run bin/install --tolerate %s, or add it to the Helm value speaker.tolerations; %s"
-                .formatted(String.join(" --tolerate ", keys), problem.fix()));
+            Fix.tolerate(List.copyOf(keys)).then("; ").then(problem.remedy()));
   }
 }

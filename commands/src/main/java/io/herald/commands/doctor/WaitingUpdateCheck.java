@@ -2,6 +2,7 @@ package io.herald.commands.doctor;
 
 import io.herald.commands.client.UpdateWithDownNodes;
 import io.herald.kubernetes.pods.PodList;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.util.List;
@@ -35,10 +36,12 @@ final class WaitingUpdateCheck {
                   setting.subject(),
                   setting.message() + ", and a rolling restart waits for " + nodes,
                   installer
-                      .map(command -> "run " + command)
+                      .map(command -> Fix.text("run " + command))
                       .orElse(
-                          setting.fix()
-                              + ", and then kubectl herald doctor, which names the pods to delete")));
+                          setting
+                              .remedy()
+                              .then(
+                                  ", and then kubectl herald doctor, which names the pods to delete"))));
     }
     List<String> outdated = update.outdated().stream().map(PodList.Pod::node).sorted().toList();
     return update

@@ -5,16 +5,16 @@ import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
 import io.herald.commands.client.ManagingTool.Kind;
 import io.herald.kubernetes.access.Tree;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Adapts advice to the way in which Herald was installed. It works on text, because most advice
- * comes from the speakers, which do not know that way and may be of another release.
+ * Words a {@link Fix} for the way in which Herald was installed.
  *
  * @param tool empty if the speakers' DaemonSet is missing or cannot be read
  * @param chart whether the DaemonSet was rendered from the Helm chart
@@ -24,20 +24,14 @@ import java.util.regex.Pattern;
 public record FixAdvice(
     Optional<ManagingTool> tool, boolean chart, String namespace, boolean release) {
 
-  /** Matches advice that offers an option of the installer and the equivalent Helm value. */
-  private static final Pattern OPTION =
-      Pattern.compile(
-          "(run )?bin/install (--([a-z-]+)[^,;]*?),? (?:or )?(?:set |add it to )?the Helm value"
-              + " ([\\w.]*\\w)(?:=true)?(?:,? or (?:an overlay|the overlay bgp))?");
-
-  private static final String PERMISSION =
-      "(kubectl apply -k|apply) manifests/dead-endpoints/[a-z-]+( && kubectl apply -k \\S+)?";
-
-  /** Matches advice to change a setting or one of Herald's own objects. */
-  private static final Pattern EDIT =
-      Pattern.compile(
-          "HERALD_|Helm value|overlay|your manifests|(in|of) (the|their) (speakers' )?DaemonSet"
-              + "|Role herald-speaker|delete clusterrolebinding|speakers' setting");
+  /** The parts that change what Helm or Git manages, and would be undone if made by hand. */
+  private static final Set<Fix.Kind> EDITS =
+      Set.of(
+          Fix.Kind.EDIT,
+          Fix.Kind.FEATURE,
+          Fix.Kind.TOLERATE,
+          Fix.Kind.SETTING,
+          Fix.Kind.MEMORY_LIMIT);
 
   /** Finds out how Herald was installed. If that fails, the advice stays as it is. */
   public static FixAdvice read(HeraldClient client) {
@@ -60,76 +54,84 @@ public record FixAdvice(
         || daemonSet.at("spec", "template", "metadata", "annotations").has("checksum/settings");
   }
 
-  /** Returns the problem with adapted advice, and with the place in which to make a change. */
+  /** Returns the problem with its fix worded, followed by the place in which to make a change. */
   public Problem adapt(Problem problem) {
-    String fix = adapt(problem.fix());
-    boolean edits = problem.is(ProblemCode.INVALID_SETTING) || EDIT.matcher(fix).find();
-    String place =
-        tool.filter(unused -> edits && !problem.fix().isEmpty()).map(this::place).orElse("");
+    Fix fix = problem.remedy();
+    boolean edits =
+        (problem.is(ProblemCode.INVALID_SETTING) && !problem.fix().isEmpty())
+            || fix.parts().stream().map(Fix.Part::kind).anyMatch(EDITS::contains);
     return new Problem(
         problem.code(),
         problem.severity(),
         problem.subject(),
-        adapt(problem.message()),
-        fix + place);
+        problem.message(),
+        word(fix) + tool.filter(unused -> edits).map(this::place).orElse(""));
   }
 
-  /** Replaces the commands and directories in a text by those that suit the installation. */
-  public String adapt(String text) {
-    if (tool.isEmpty()) {
-      return text;
-    }
-    ManagingTool by = tool.get();
-    String adapted = OPTION.matcher(text).replaceAll(match -> option(by, match));
-    adapted = adapted.replaceAll(PERMISSION, permission(by));
-    if (by.kind() == Kind.FLUX_KUSTOMIZATION) {
+  /** Returns the text of a fix. It covers all ways of installation if the way is unknown. */
+  public String word(Fix fix) {
+    return fix.parts().stream()
+        .map(part -> tool.map(by -> word(part, by)).orElseGet(part::toString))
+        .collect(Collectors.joining());
+  }
+
+  private String word(Fix.Part part, ManagingTool by) {
+    return switch (part.kind()) {
+      case UNKNOWN, TEXT, EDIT -> part.toString();
+      case FEATURE ->
+          part.format(
+              choose(
+                  by,
+                  "--%1$s",
+                  "set the Helm value %2$s=true",
+                  "use an overlay whose name includes %1$s"));
+      case TOLERATE ->
+          choose(
+              by,
+              "--tolerate " + String.join(" --tolerate ", part.arguments()),
+              "add it to the Helm value speaker.tolerations",
+              "add it to the speakers' tolerations in your manifests");
+      case SETTING -> chart ? part.format("set %s=%s in the Helm value settings") : part.toString();
+      case MEMORY_LIMIT ->
+          chart
+              ? "raise the Helm value speaker.resources.limits.memory"
+              : "raise resources.limits.memory in the DaemonSet " + namespace + "/speaker";
+      case DEAD_ENDPOINTS -> permission(by).orElseGet(part::toString);
+      case REINSTALL -> chart || by.usesGit() ? reapply(by) : part.toString();
       // Flux removes kubectl's annotation otherwise, which restarts the speakers a second time.
-      adapted =
-          adapted.replaceAll(
-              "rollout restart daemonset/[\\w-]+", "$0 --field-manager=flux-client-side-apply");
-    }
-    return chart
-        ? adapted
-            .replace("in the ConfigMap herald-settings", "in the Helm value settings")
-            .replace(
-                "HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS to false",
-                "the Helm value withdrawDeadEndpoints to false")
-            .replace("apply the overlay with BGP again", reapply(by))
-            .replace("install Herald again", reapply(by))
-        : adapted;
+      case RESTART ->
+          by.kind() == Kind.FLUX_KUSTOMIZATION
+              ? part + " --field-manager=flux-client-side-apply"
+              : part.toString();
+    };
   }
 
-  private String option(ManagingTool by, MatchResult match) {
-    boolean verb = match.group(1) != null;
+  private String choose(ManagingTool by, String options, String withChart, String withManifests) {
     if (by.kind() == Kind.INSTALLER) {
-      return (verb ? "run " : "") + installer() + " " + match.group(2);
+      return "run " + installer() + " " + options;
     }
-    if (match.group(3).equals("tolerate")) {
-      return chart
-          ? "add it to the Helm value " + match.group(4)
-          : "add it to the speakers' tolerations in your manifests";
-    }
-    return chart
-        ? (verb ? "set " : "") + "the Helm value " + match.group(4) + "=true"
-        : (verb ? "use " : "") + "an overlay whose name includes " + match.group(3);
+    return chart ? withChart : withManifests;
   }
 
-  /** Returns the replacement for the advice to apply the directory dead-endpoints. */
-  private String permission(ManagingTool by) {
+  /** Returns how to permit marking dead endpoints, unless the directories of a clone do that. */
+  private Optional<String> permission(ManagingTool by) {
     boolean metalLb = namespace.equals("metallb-system");
     String file = "withdraw-dead-endpoints" + (metalLb ? "-metallb-system" : "") + ".yaml";
     if (chart) {
-      return reapply(by);
+      return Optional.of(reapply(by));
     }
     if (by.usesGit()) {
-      return "commit the release's %s unless Git has its objects, and %s"
-          .formatted(file, reapply(by));
+      return Optional.of(
+          "commit the release's %s unless Git has its objects, and %s"
+              .formatted(file, reapply(by)));
     }
     if (by.kind() == Kind.INSTALLER && !metalLb && !namespace.equals("herald-system")) {
       // The files and directories name only those two namespaces.
-      return "run " + installer() + " again";
+      return Optional.of("run " + installer() + " again");
     }
-    return release ? "run kubectl apply -f " + file + " with that file of the release" : "$0";
+    return release
+        ? Optional.of("run kubectl apply -f " + file + " with that file of the release")
+        : Optional.empty();
   }
 
   /** Returns the command that updates the running nodes, if the installer manages Herald. */

@@ -2,11 +2,12 @@ package io.herald.commands.report;
 
 import io.herald.model.json.Records;
 import io.herald.model.noderules.SilentPod;
+import io.herald.model.problem.Fix;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.state.NodeProblems;
-import io.herald.model.state.StateDocument.Rings;
 import io.herald.model.state.StateDocument;
+import io.herald.model.state.StateDocument.Rings;
 import io.herald.view.ReportedChecks;
 import io.herald.view.SpeakerView;
 import io.herald.view.Speakers;
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
 public final class NodeRulesNotes {
   private static final String RULES_ARE_OFF =
       "Note: the node rules are off, so every move of an address cuts its connections, and a takeover waits until its node has certainly failed."
-          + " Turn them on with bin/install --node-rules, the Helm value speaker.nodeRules.enabled, or an overlay (docs/upgrade.md#turn-on-the-node-rules).";
+          + " To turn them on, %s (docs/upgrade.md#turn-on-the-node-rules).";
 
   private static final String NO_MODULE =
       "Note: the kernel of %s has no module nft_dup_ipv4, so moving an address cuts its connections, and addresses are not spread."
@@ -83,7 +84,7 @@ public final class NodeRulesNotes {
    * preserve them, are turned off or do not work on a node. Where Cilium replaces kube-proxy,
    * {@link ReportedChecks#dataPlaneNotes} says that instead.
    */
-  public static Optional<String> note(Speakers speakers) {
+  public static Optional<String> note(Speakers speakers, FixAdvice advice) {
     if (replacesKubeProxy(speakers)) {
       return Optional.empty();
     }
@@ -101,7 +102,11 @@ public final class NodeRulesNotes {
                     rings -> rings.problem().equals(NodeProblems.NO_DUP_MODULE),
                     NO_MODULE))
         .or(() -> noteAbout(speakers, Rings::droppedByCilium, CILIUM_DROPS_PROBES))
-        .or(() -> areOff(speakers) ? Optional.of(RULES_ARE_OFF) : Optional.empty());
+        .or(
+            () ->
+                areOff(speakers)
+                    ? Optional.of(RULES_ARE_OFF.formatted(advice.word(Fix.ENABLE_NODE_RULES)))
+                    : Optional.empty());
   }
 
   /** Returns whether Cilium replaces kube-proxy on the node of every speaker that responds. */

@@ -4,35 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.client.ManagingTool;
 import io.herald.commands.client.ManagingTool.Kind;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Records;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FixAdviceTest {
-  private static final Map<String, String> FIXES =
+  private static final Map<String, Fix> FIXES =
       Map.of(
-          "spread", "run bin/install --spread, or set the Helm value speaker.spread.enabled",
-          "taints",
-              "run bin/install --tolerate a --tolerate b, or add it to the Helm value speaker.tolerations; wait",
-          "bgp",
-              "add FRR with bin/install --bgp, the Helm value speaker.frr.enabled=true or the overlay bgp",
-          "right",
-              "kubectl apply -k manifests/dead-endpoints/policy && kubectl apply -k manifests/dead-endpoints/right",
-          "setting", "set HERALD_X=true in the ConfigMap herald-settings",
-          "restart", "run kubectl rollout restart daemonset/speaker",
-          "other", "check the cable");
+          "spread", Fix.ENABLE_SPREAD,
+          "taints", Fix.tolerate(List.of("a", "b")).then("; wait"),
+          "bgp", Fix.text("add FRR: ").then(Fix.ENABLE_BGP),
+          "right", Fix.permitDeadEndpoints("herald-system"),
+          "setting", Fix.setting("HERALD_X", "true"),
+          "restart", Fix.restart("ns", "speaker"),
+          "memory", Fix.RAISE_MEMORY_LIMIT,
+          "again", Fix.REINSTALL,
+          "other", Fix.text("check the cable"));
 
   private static FixAdvice advice(Kind kind, String flags) {
     return new FixAdvice(
@@ -56,8 +53,8 @@ class FixAdviceTest {
           spread  | HELM               | chart           | set the Helm value speaker.spread.enabled=true. Change Herald's values with helm upgrade, because the Helm release lb manages Herald
           taints  | INSTALLER          | release         | run kubectl herald install --tolerate a --tolerate b; wait
           taints  | ARGO_CD            | clone           | add it to the speakers' tolerations in your manifests; wait. Change Herald's manifests in Git, because Argo CD's Application ops/lb manages Herald
-          bgp     | INSTALLER          | clone           | add FRR with bin/install --bgp
-          bgp     | ARGO_CD            | chart           | add FRR with the Helm value speaker.frr.enabled=true. Change Herald's Helm values in Git, because Argo CD's Application ops/lb manages Herald
+          bgp     | INSTALLER          | clone           | add FRR: run bin/install --bgp
+          bgp     | ARGO_CD            | chart           | add FRR: set the Helm value speaker.frr.enabled=true. Change Herald's Helm values in Git, because Argo CD's Application ops/lb manages Herald
           right   | MANIFESTS          | clone           | kubectl apply -k manifests/dead-endpoints/policy && kubectl apply -k manifests/dead-endpoints/right
           right   | INSTALLER          | release         | run kubectl apply -f withdraw-dead-endpoints.yaml with that file of the release
           right   | MANIFESTS          | release metallb | run kubectl apply -f withdraw-dead-endpoints-metallb-system.yaml with that file of the release
@@ -68,37 +65,44 @@ class FixAdviceTest {
           right   | FLUX_KUSTOMIZATION | clone           | commit the release's withdraw-dead-endpoints.yaml unless Git has its objects, and run flux reconcile kustomization lb -n ops
           setting | INSTALLER          | clone           | set HERALD_X=true in the ConfigMap herald-settings
           setting | FLUX_HELM_RELEASE  | chart           | set HERALD_X=true in the Helm value settings. Change Herald's Helm values in Git, because Flux's HelmRelease ops/lb manages Herald
-          restart | HELM               | chart           | run kubectl rollout restart daemonset/speaker
-          restart | FLUX_KUSTOMIZATION | clone           | run kubectl rollout restart daemonset/speaker --field-manager=flux-client-side-apply
+          restart | HELM               | chart           | run kubectl -n ns rollout restart daemonset/speaker
+          restart | FLUX_KUSTOMIZATION | clone           | run kubectl -n ns rollout restart daemonset/speaker --field-manager=flux-client-side-apply
+          memory  | INSTALLER          | clone           | raise resources.limits.memory in the DaemonSet herald-system/speaker; a speaker needs at least 320Mi
+          memory  | HELM               | chart           | raise the Helm value speaker.resources.limits.memory; a speaker needs at least 320Mi. Change Herald's values with helm upgrade, because the Helm release lb manages Herald
+          again   | INSTALLER          | clone           | install Herald again
+          again   | FLUX_KUSTOMIZATION | clone           | run flux reconcile kustomization lb -n ops
           other   | ARGO_CD            | chart           | check the cable
           """)
   void aFix_fitsTheInstallation(String fix, Kind kind, String flags, String expected) {
-    String text = Objects.requireNonNull(FIXES.get(fix));
+    Problem problem =
+        Problem.error(
+            ProblemCode.SPEAKER_DOWN, "n1", "why", Objects.requireNonNull(FIXES.get(fix)));
 
-    assertThat(
-            advice(kind, flags).adapt(Problem.error(ProblemCode.SPEAKER_DOWN, "n1", "why", text)))
+    assertThat(advice(kind, flags).adapt(read(Records.write(problem).toString())))
         .isEqualTo(Problem.error(ProblemCode.SPEAKER_DOWN, "n1", "why", expected));
   }
 
-  /** Fails if advice anywhere in the product is worded so that it is no longer recognized. */
-  @Test
-  @Tag("io")
-  void allAdviceThatNeedsAClone_isRecognized() throws IOException {
-    List<String> lines = new ArrayList<>();
-    for (String module : List.of("allocator", "commands", "kubernetes", "placement", "speaker")) {
-      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
-        for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-          lines.addAll(Files.readAllLines(file));
-        }
-      }
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        ", 'fixParts': [{'kind': 'OF_A_LATER_RELEASE', 'arguments': ['a']}]",
+        ", 'fixParts': [{'kind': 'FEATURE', 'arguments': []}]"
+      })
+  void aFixOfAnotherRelease_isShownAsItsText(String parts) {
+    String json = "{'code': 'NotSpread', 'fix': 'run bin/install --spread'" + parts + "}";
 
-    assertThat(lines)
-        .filteredOn(line -> line.matches(".*\".*(bin/install --|apply manifests/).*"))
-        .hasSizeGreaterThan(5)
-        .allSatisfy(
-            line ->
-                assertThat(advice(Kind.HELM, "chart").adapt(line))
-                    .doesNotContain("bin/install", "manifests/", "overlay"));
+    assertThat(advice(Kind.HELM, "chart").adapt(read(json.replace('\'', '"'))).fix())
+        .isEqualTo("run bin/install --spread");
+  }
+
+  @Test
+  void anUnknownInstallation_getsAllWays() {
+    assertThat(new FixAdvice(Optional.empty(), false, "ns", false).word(Fix.ENABLE_SPREAD))
+        .contains("bin/install --spread", "speaker.spread.enabled=true", "overlay");
+  }
+
+  private static Problem read(String json) {
+    return Records.read(Tree.parse(json).fields(), Problem.class);
   }
 }

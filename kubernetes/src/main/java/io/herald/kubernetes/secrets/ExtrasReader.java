@@ -74,7 +74,7 @@ public final class ExtrasReader {
       case FORBIDDEN ->
           refused(
               "Herald may not read it, so nothing is added to FRR's configuration",
-              "apply the overlay with BGP again, which grants that permission");
+              "install Herald with BGP again, which grants that permission");
       default -> refused("cannot be read: " + problem.message(), "see the API server's log");
     };
   }

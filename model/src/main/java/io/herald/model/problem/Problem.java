@@ -19,8 +19,16 @@ import java.util.stream.Stream;
  *     may know other codes
  * @param subject what has the problem: a node's name, an object with its kind, or {@link #CLUSTER}
  * @param fix what the operator can do; may be empty
+ * @param fixParts the parts of the {@link Fix} from which {@code fix} was worded. The list is empty
+ *     if that is only text, as it always is from speakers up to 0.8.0
  */
-public record Problem(String code, Severity severity, String subject, String message, String fix) {
+public record Problem(
+    String code,
+    Severity severity,
+    String subject,
+    String message,
+    String fix,
+    List<Fix.Part> fixParts) {
 
   public static final String CLUSTER = "cluster";
 
@@ -51,12 +59,32 @@ public record Problem(String code, Severity severity, String subject, String mes
     }
   }
 
+  public Problem {
+    fixParts = List.copyOf(fixParts);
+  }
+
+  public Problem(String code, Severity severity, String subject, String message, String fix) {
+    this(code, severity, subject, message, fix, List.of());
+  }
+
+  public Problem(String code, Severity severity, String subject, String message, Fix fix) {
+    this(code, severity, subject, message, fix.toString(), fix.isText() ? List.of() : fix.parts());
+  }
+
+  public static Problem error(ProblemCode code, String subject, String message, Fix fix) {
+    return new Problem(code.label(), Severity.ERROR, subject, message, fix);
+  }
+
   public static Problem error(ProblemCode code, String subject, String message, String fix) {
     return new Problem(code.label(), Severity.ERROR, subject, message, fix);
   }
 
   public static Problem degraded(ProblemCode code, String subject, String message, String fix) {
     return new Problem(code.label(), Severity.DEGRADED, subject, message, fix);
+  }
+
+  public static Problem warning(ProblemCode code, String subject, String message, Fix fix) {
+    return new Problem(code.label(), Severity.WARNING, subject, message, fix);
   }
 
   public static Problem warning(ProblemCode code, String subject, String message, String fix) {
@@ -68,7 +96,14 @@ public record Problem(String code, Severity severity, String subject, String mes
    * this problem.
    */
   public Problem warningIf(boolean expected) {
-    return expected ? new Problem(code, Severity.WARNING, subject, message, fix) : this;
+    return expected ? new Problem(code, Severity.WARNING, subject, message, fix, fixParts) : this;
+  }
+
+  /** Returns the fix as a value. It is only the text if this release cannot word all its parts. */
+  public Fix remedy() {
+    return !fixParts.isEmpty() && fixParts.stream().allMatch(Fix.Part::isKnown)
+        ? new Fix(fixParts)
+        : Fix.text(fix);
   }
 
   public boolean is(ProblemCode... codes) {

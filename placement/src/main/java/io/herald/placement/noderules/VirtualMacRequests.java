@@ -107,7 +107,7 @@ public final class VirtualMacRequests {
     if (!settings.enabled()) {
       return refusal(
           NOT_ENABLED,
-          "virtual MAC addresses are turned off; run bin/install --spread, or set the Helm value speaker.spread.enabled");
+          "virtual MAC addresses are turned off; docs/spreading.md says how to turn them on with spreading");
     }
     if (settings.virtualMacPools().isEmpty() && !wasAllowed(service)) {
       return refusal(
@@ -202,7 +202,7 @@ public final class VirtualMacRequests {
               NOT_ENABLED,
               "the speaker on "
                   + lacking.get()
-                  + " is of an earlier release or lacks NET_ADMIN; run bin/install --spread, or set the Helm value speaker.spread.enabled"));
+                  + " is of an earlier release or lacks NET_ADMIN; docs/spreading.md says how to grant it with spreading"));
     }
     if (planned.owner().isEmpty()) {
       return Optional.of(notAnnounced());

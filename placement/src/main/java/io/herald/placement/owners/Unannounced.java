@@ -1,6 +1,7 @@
 package io.herald.placement.owners;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.problem.Fix;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
@@ -21,8 +22,10 @@ public record Unannounced(Cause cause, String message, String fix) {
    * The advice for operators when nodes should use BGP but run no FRR, the routing daemon that
    * Herald needs for it.
    */
-  public static final String ADD_FRR =
-      "add FRR to the speakers with bin/install --bgp, the Helm value speaker.frr.enabled=true or the overlay bgp (see docs/bgp.md)";
+  public static final Fix ADD_FRR =
+      Fix.text("add FRR to the speakers: ").then(Fix.ENABLE_BGP).then(" (see docs/bgp.md)");
+
+  private static final Fix ADD_ROUTER = ADD_FRR.then(", or create an L2Advertisement for the pool");
 
   /**
    * The most names that a message lists. A Service condition's message is truncated, and a longer
@@ -33,6 +36,11 @@ public record Unannounced(Cause cause, String message, String fix) {
   /** Creates a reason with the default advice for its cause. */
   public Unannounced(Cause cause, String message) {
     this(cause, message, cause.fix);
+  }
+
+  /** Returns the advice as a value, which the commands word for the installation. */
+  public Fix remedy() {
+    return cause == Cause.NO_ROUTER ? ADD_ROUTER : Fix.text(fix);
   }
 
   /**
@@ -113,7 +121,7 @@ public record Unannounced(Cause cause, String message, String fix) {
         "make spec.localPref equal, or give them different aggregation lengths, peers or"
             + " serviceSelectors"),
     NO_PEER("NoPeer", "", "create a BGPPeer whose spec.nodeSelectors match these nodes"),
-    NO_ROUTER("NoRouter", "", ADD_FRR + ", or create an L2Advertisement for the pool"),
+    NO_ROUTER("NoRouter", "", ADD_ROUTER.toString()),
     NO_SESSION(
         "NoSession",
         "",

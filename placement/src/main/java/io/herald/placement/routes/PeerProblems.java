@@ -68,7 +68,7 @@ public final class PeerProblems {
                   object,
                   "",
                   "no node that it selects has an FRR that Herald drives, so there is no session",
-                  Unannounced.ADD_FRR));
+                  Unannounced.ADD_FRR.toString()));
         }
       }
     }

@@ -7,6 +7,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.DataPlane;
@@ -108,7 +109,8 @@ public final class PrematureTakeovers implements AnnouncerListener {
               node,
               "%s was back %d ms after another node took over %s, which reset the open connections"
                   .formatted(node, Duration.ofNanos(now - last.at()).toMillis(), last.address()),
-              "remove the setting HERALD_LIVENESS_TAKEOVER_DELAY, so that takeovers wait where they would cut connections");
+              Fix.edit(
+                  "remove the setting HERALD_LIVENESS_TAKEOVER_DELAY, so that takeovers wait where they would cut connections"));
       recent.put(node, new Report(problem, now));
       warn.accept(problem.line());
     }

@@ -1,6 +1,7 @@
 package io.herald.speaker.http;
 
 import akka.http.javadsl.model.HttpRequest;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.time.Duration;
@@ -25,8 +26,9 @@ final class TokenlessScrapes {
           Problem.CLUSTER,
           "a Prometheus has scraped the speakers without a valid token in the last 5 minutes, so it"
               + " lacks the metrics and alerts about Services, addresses, pools and BGP peers",
-          "let it send the current token from the Secret herald-token, or let it scrape the port"
-              + " that HERALD_METRICS_PORT opens (docs/operating.md#scraping)");
+          Fix.edit(
+              "let it send the current token from the Secret herald-token, or let it scrape the port"
+                  + " that HERALD_METRICS_PORT opens (docs/operating.md#scraping)"));
 
   private final LongSupplier nanoTime;
   private volatile long listedUntil;

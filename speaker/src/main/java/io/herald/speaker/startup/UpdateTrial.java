@@ -7,6 +7,7 @@ import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.model.json.Records;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.runtime.threads.Threads;
@@ -270,6 +271,6 @@ public final class UpdateTrial {
             node,
             "the update stops at this node, because its speaker has resources.limits.memory %s and needs about 200Mi"
                 .formatted(limit),
-            "raise the limit to 320Mi in the speakers' DaemonSet, or with the Helm value speaker.resources.limits.memory"));
+            Fix.RAISE_MEMORY_LIMIT));
   }
 }
