@@ -1,8 +1,8 @@
 package io.herald.view;
 
 import io.herald.model.net.IpAddress;
-import io.herald.model.net.Link;
-import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Plan;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
@@ -65,7 +65,7 @@ public final class ClusterProblems {
     all.unreachableMembers();
     all.allocator();
     all.clusters();
-    all.hardwareAddresses(speakers.reports());
+    all.findings.addAll(DuplicateMacs.of(speakers.reports(), speakers.plan()));
     all.unknownSpeakers();
     List<Problem> found =
         Stream.concat(
@@ -93,12 +93,12 @@ public final class ClusterProblems {
    *
    * @param reports the reports of the speakers that this speaker considers to be running
    */
-  public static List<Problem> seenBy(SpeakerView view, List<SpeakerReport> reports) {
+  public static List<Problem> seenBy(SpeakerView view, List<SpeakerReport> reports, Plan plan) {
     ClusterProblems all = new ClusterProblems(new Speakers(List.of(view)));
     all.nodes();
     all.findings.addAll(new ReportedChecks(reports).kubeProxies());
     all.absentSpeakers();
-    all.hardwareAddresses(reports);
+    all.findings.addAll(DuplicateMacs.of(reports, plan));
     return all.adjustedForUpdate().toList();
   }
 
@@ -142,10 +142,10 @@ public final class ClusterProblems {
             what + view.error(),
             (standIns, silence) -> standIns + " (" + view.error() + ")");
       }
-      if (view.pod().history().outOfMemory() && !statuses.down().containsKey(view.node())) {
-        absent.merge(
-            view.node(), describeKill(view.pod()), (absence, kill) -> kill + "; " + absence);
-      }
+      SpeakerFaults.lackOfMemory(view.pod())
+          .filter(unused -> !statuses.down().containsKey(view.node()))
+          .ifPresent(
+              lack -> absent.merge(view.node(), lack, (absence, cause) -> cause + "; " + absence));
     }
     absent.forEach((node, message) -> findings.add(speakerDown(node, message)));
   }
@@ -190,8 +190,9 @@ public final class ClusterProblems {
                     node,
                     "it answers on the LAN and its speaker's pod runs, but nothing answers at its InternalIP %s, so %s"
                         .formatted(host, absence),
-                    "repair the network of that address, such as a VPN or a second interface; if it works, "
-                        + fixForSpeaker(node)))
+                    Fix.text(
+                            "repair the network of that address, such as a VPN or a second interface; if it works, ")
+                        .then(fixForSpeaker(node))))
         .orElseGet(
             () -> Problem.error(ProblemCode.SPEAKER_DOWN, node, absence, fixForSpeaker(node)));
   }
@@ -208,29 +209,15 @@ public final class ClusterProblems {
             .allMatch(view -> view.receivesHeartbeatsFrom(node));
   }
 
-  private static String describeKill(SpeakerPod pod) {
-    String limit = pod.history().memoryLimit();
-    return "its speaker ran out of memory (OOMKilled) in the last 10 minutes, with "
-        + (limit.isEmpty() ? "no memory limit" : "a memory limit of " + limit);
-  }
-
-  private String fixForSpeaker(String node) {
+  private Fix fixForSpeaker(String node) {
     Optional<SpeakerPod> found =
         speakers.on(node).map(SpeakerView::pod).filter(SpeakerPod::isKnown);
     if (found.isEmpty()) {
-      return "read the logs of the speaker's pod on that node. If there is no pod, check the nodeSelector, the tolerations and the events of the DaemonSet: "
-          + DESCRIBE_DAEMON_SET;
+      return Fix.text(
+          "read the logs of the speaker's pod on that node. If there is no pod, check the nodeSelector, the tolerations and the events of the DaemonSet: "
+              + DESCRIBE_DAEMON_SET);
     }
-    SpeakerPod pod = found.get();
-    if (!pod.history().outOfMemory()) {
-      return "run kubectl -n %s describe pod %s, and read that pod's logs"
-          .formatted(pod.namespace(), pod.name());
-    }
-    return pod.history().memoryLimit().isEmpty()
-        ? "free memory on that node, and raise resources.requests.memory in the DaemonSet %s/speaker"
-            .formatted(pod.namespace())
-        : "raise resources.limits.memory in the DaemonSet %s/speaker, or in the Helm value speaker.resources; a speaker needs at least 320Mi"
-            .formatted(pod.namespace());
+    return SpeakerFaults.ofFailed(found.get());
   }
 
   /** Adds a warning for each speaker of unknown state, unless it is already reported as down. */
@@ -359,28 +346,5 @@ public final class ClusterProblems {
         .map(SpeakerReport::node)
         .findFirst()
         .orElse(host);
-  }
-
-  private void hardwareAddresses(List<SpeakerReport> reports) {
-    Map<MacAddress, Set<String>> owners = new TreeMap<>();
-    for (SpeakerReport report : reports) {
-      for (Link link : report.links()) {
-        link.macs()
-            .filter(mac -> !mac.equals(MacAddress.ZERO))
-            .forEach(
-                mac -> owners.computeIfAbsent(mac, unused -> new TreeSet<>()).add(report.node()));
-      }
-    }
-    owners.forEach(
-        (mac, nodes) -> {
-          if (nodes.size() > 1) {
-            findings.add(
-                Problem.error(
-                    ProblemCode.DUPLICATE_MAC,
-                    String.join(", ", nodes),
-                    "they have the same hardware address " + mac + ", as cloned machines do",
-                    "give each of these interfaces its own MAC address, because switches send the traffic of one node to the other"));
-          }
-        });
   }
 }

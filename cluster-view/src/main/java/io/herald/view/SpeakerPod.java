@@ -34,10 +34,11 @@ public record SpeakerPod(
    *     {@link #CRASH_RETENTION}
    * @param memoryLimit the memory limit of the speaker's container; empty if it has none
    * @param starting whether the kubelet reports that the container runs, but is not ready
+   * @param restarts how often the container has restarted
    */
   public record History(
-      Instant created, boolean outOfMemory, String memoryLimit, boolean starting) {
-    static final History UNKNOWN = new History(Instant.EPOCH, false, "", false);
+      Instant created, boolean outOfMemory, String memoryLimit, boolean starting, long restarts) {
+    static final History UNKNOWN = new History(Instant.EPOCH, false, "", false, 0);
   }
 
   /** The label selector that matches the speakers' pods. */
@@ -134,7 +135,8 @@ public record SpeakerPod(
             created,
             outOfMemory,
             container.at("resources", "limits").text("memory"),
-            running.at("state").has("running") && running.text("ready").equals("false")));
+            running.at("state").has("running") && running.text("ready").equals("false"),
+            running.number("restartCount")));
   }
 
   /**

@@ -174,7 +174,7 @@ public final class SpeakerStatuses {
               "cluster",
               "the state of the speakers is unknown: none can be reached (%s: %s)"
                   .formatted(first.node(), first.error()),
-              advice(first)));
+              SpeakerFaults.ofSilent(first.pod())));
     }
     return unknown().stream()
         .map(
@@ -188,17 +188,12 @@ public final class SpeakerStatuses {
                                 ? ", but other speakers receive its heartbeats"
                                 : "",
                             view.error()),
-                    advice(view)))
+                    SpeakerFaults.ofSilent(view.pod())))
         .toList();
   }
 
-  /**
-   * Returns the fix to suggest for a speaker that did not respond. It names both a firewall and a
-   * lack of CPU time, because either one causes the same timeout.
-   */
+  /** Returns the fix to suggest for a speaker that did not respond. */
   public static String advice(SpeakerView view) {
-    return ("let the API server and the other speakers reach TCP %d on the nodes; if that port is"
-            + " open, check whether the speaker is short of CPU time")
-        .formatted(view.pod().port());
+    return SpeakerFaults.ofSilent(view.pod()).toString();
   }
 }

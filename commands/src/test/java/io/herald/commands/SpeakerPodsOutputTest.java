@@ -168,6 +168,19 @@ class SpeakerPodsOutputTest {
     }
   }
 
+  @Test
+  void allSpeakersRestartWithALowLimit_theAdviceNamesTheLimit_andNoPort() throws IOException {
+    pod("n1", "1", 200, false, "restartCount: 2, " + RUNNING);
+    pod("n2", "1", 200, false, "restartCount: 1, " + RUNNING);
+
+    for (String command : List.of("status", "doctor")) {
+      assertThat(herald(command)).as(out + err).isEqualTo(1);
+      assertThat(out).contains("restarted 2 times", "limit of only 100Mi").doesNotContain("TCP");
+      assertThat(out.lines().filter(line -> line.contains("Fix: ")).findFirst().orElseThrow())
+          .contains("resources.limits.memory");
+    }
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

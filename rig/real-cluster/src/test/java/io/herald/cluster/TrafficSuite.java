@@ -26,6 +26,7 @@ import org.junit.platform.suite.api.Suite;
   InterruptionsIT.class,
   DefaultInstallationsIT.class,
   MistakesIT.class,
+  AdviceIT.class,
   BadUpdateIT.class,
   OverlayIT.class,
   GatewayIT.class,

@@ -153,6 +153,7 @@ public final class ProblemMetrics {
         view,
         cluster.speakers().values().stream()
             .filter(report -> !gone.contains(report.node()))
-            .toList());
+            .toList(),
+        cluster.plan());
   }
 }

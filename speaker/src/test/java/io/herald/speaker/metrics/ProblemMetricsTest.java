@@ -123,7 +123,7 @@ class ProblemMetricsTest {
   void problemsInTheSpeakersReports_areCounted() {
     String report =
         """
-        {"node": "n%1$d", "lane": "192.168.1.%1$d:7946#1", "kubeProxy": "%2$s", "interfaces": [{"name": "eth0", "mac": "02:00:00:00:00:01"}]}
+        {"node": "n%1$d", "lane": "192.168.1.%1$d:7946#1", "kubeProxy": "%2$s", "interfaces": [{"name": "eth0", "mac": "02:00:00:00:00:01", "subnets": ["192.168.1.%1$d/24"]}]}
         """;
     cluster.updateSpeakers(
         Stream.of(report.formatted(1, "healthy"), report.formatted(2, "down"))
