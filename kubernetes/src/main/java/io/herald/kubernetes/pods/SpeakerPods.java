@@ -35,7 +35,12 @@ public record SpeakerPods(ServiceAccountClient account, String namespace, String
    */
   public PodList list() throws IOException {
     List<PodList.Pod> pods = new ArrayList<>();
-    forEachPod(pod -> pods.add(PodList.Pod.of(pod)));
+    forEachPod(
+        pod -> {
+          if (!TERMINAL_PHASES.contains(Json.text(Json.child(pod, "status"), "phase"))) {
+            pods.add(PodList.Pod.of(pod));
+          }
+        });
     return new PodList(pods);
   }
 
@@ -43,20 +48,11 @@ public record SpeakerPods(ServiceAccountClient account, String namespace, String
     return Json.child(object, "metadata").has("deletionTimestamp");
   }
 
-  /**
-   * Lists the speaker pods page by page, and calls {@code action} for each one whose phase is
-   * neither Succeeded nor Failed.
-   */
+  /** Lists the speakers' pods page by page, and calls {@code action} for each one, in any phase. */
   public void forEachPod(Consumer<JsonObject> action) throws IOException {
     String selector = URLEncoder.encode(labelSelector, StandardCharsets.UTF_8);
-    forEach(
-        new Listing(
-            "pods", "/api/v1/namespaces/" + namespace + "/pods", "labelSelector=" + selector + "&"),
-        pod -> {
-          if (!TERMINAL_PHASES.contains(Json.text(Json.child(pod, "status"), "phase"))) {
-            action.accept(pod);
-          }
-        });
+    String path = "/api/v1/namespaces/" + namespace + "/pods";
+    forEach(new Listing("pods", path, "labelSelector=" + selector + "&"), action);
   }
 
   /** Lists the cluster's Nodes page by page, and calls {@code action} for each one. */

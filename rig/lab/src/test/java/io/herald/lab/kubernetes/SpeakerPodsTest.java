@@ -4,6 +4,7 @@ import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.herald.kubernetes.pods.PodList.Pod;
@@ -66,6 +67,24 @@ class SpeakerPodsTest {
                   .list()
                   .addresses(deleted -> false))
           .containsExactly("10.0.0.1", "10.0.0.2", "fd00::1");
+    }
+  }
+
+  @Test
+  void statusPage_getsEvictedPodsAndTheNodes() throws Exception {
+    try (var server = ApiServer.start(ApiServerOptions.local(folder))) {
+      pod(server, "default", "evicted", "component: speaker", "{phase: Failed}");
+      server.applyYaml("{apiVersion: v1, kind: Node, metadata: {name: n1}}");
+      var account = new ServiceAccountClient(URI.create(server.url()), folder);
+      var api = new SpeakerPods(account, "default", SELECTOR);
+      List<JsonObject> found = new ArrayList<>();
+
+      api.forEachPod(found::add);
+      api.forEachNode(found::add);
+
+      assertThat(found)
+          .map(object -> object.getAsJsonObject("metadata").get("name").getAsString())
+          .containsExactly("evicted", "n1");
     }
   }
 
