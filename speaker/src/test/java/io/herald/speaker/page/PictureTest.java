@@ -111,4 +111,20 @@ class PictureTest {
         .isEqualTo(0L);
     assertThat(browser.count(".stale .node")).isEqualTo(3);
   }
+
+  @Test
+  void reloadWithoutData_showsNoEmptyCluster_andRecoversByItself() throws Exception {
+    try (var cluster = new ScriptedCluster(3, 6)) {
+      open(cluster);
+      cluster.reachable(false);
+      browser.reload();
+      await().until(() -> browser.text("#freshness").equals("Not live"));
+      assertThat(browser.text("#outdated")).contains("The state of the cluster is unknown.");
+      assertThat(browser.text("main")).isEmpty();
+
+      cluster.reachable(true);
+      await().until(() -> browser.text("#freshness").equals("Live"));
+      assertThat(browser.count(".node")).isEqualTo(3);
+    }
+  }
 }

@@ -26,6 +26,7 @@ final class ScriptedCluster implements AutoCloseable {
   private final int addresses;
   private final Map<Integer, List<String>> names = new HashMap<>();
   private List<String> pending = List.of();
+  private volatile boolean reachable = true;
   private boolean failed;
   private List<Map<String, String>> moves = List.of();
 
@@ -35,7 +36,7 @@ final class ScriptedCluster implements AutoCloseable {
     for (PageFile file : PageFile.values()) {
       server.createContext("/" + file.path(), request -> send(request, file.type(), file.read()));
     }
-    server.createContext("/" + PageFile.DATA, request -> send(request, "application/json", data()));
+    server.createContext("/" + PageFile.DATA, this::sendData);
     server.start();
   }
 
@@ -46,6 +47,11 @@ final class ScriptedCluster implements AutoCloseable {
   /** The standbys take over, but the allocator has not noticed yet. */
   synchronized void failFirstNode() {
     failed = true;
+  }
+
+  /** Sets whether the data is served, or fails as it does without the API server. */
+  void reachable(boolean now) {
+    reachable = now;
   }
 
   /** Replaces the Services of the address with this index. */
@@ -157,6 +163,16 @@ final class ScriptedCluster implements AutoCloseable {
         "ranges", List.of(pool),
         "unassigned",
             pending.stream().map(name -> Map.of("service", name, "reason", reason)).toList());
+  }
+
+  private void sendData(HttpExchange request) throws IOException {
+    if (reachable) {
+      send(request, "application/json", data());
+    } else {
+      try (request) {
+        request.sendResponseHeaders(502, -1);
+      }
+    }
   }
 
   private static void send(HttpExchange request, String type, byte[] body) throws IOException {
