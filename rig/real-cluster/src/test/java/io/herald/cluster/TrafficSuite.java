@@ -27,6 +27,7 @@ import org.junit.platform.suite.api.Suite;
   DefaultInstallationsIT.class,
   MistakesIT.class,
   AdviceIT.class,
+  LivePageIT.class,
   BadUpdateIT.class,
   OverlayIT.class,
   GatewayIT.class,
