@@ -26,8 +26,8 @@ public final class KubeProxyClient {
    * The request for a proxy's health. Without the header, a Cilium agent reports a failure while it
    * cannot reach the API server, although it forwards as before. kube-proxy ignores the header.
    */
-  private static final byte[] REQUEST =
-      "GET /healthz HTTP/1.0\r\nrequire-k8s-connectivity: false\r\n\r\n".getBytes(US_ASCII);
+  private static final String REQUEST =
+      "GET %s HTTP/1.0\r\nrequire-k8s-connectivity: false\r\n\r\n";
 
   private static final int STATUS_LENGTH = "HTTP/1.0 200".length();
 
@@ -61,20 +61,34 @@ public final class KubeProxyClient {
     }
   }
 
+  /** Returns whether {@code GET /healthz} has the status 200. The call blocks. */
+  static boolean answersOk(InetSocketAddress endpoint, Duration timeout) {
+    return status(endpoint, "/healthz", timeout).endsWith(" 200");
+  }
+
   /**
-   * Returns whether {@code GET /healthz} has the status 200. The call blocks. It uses a plain
+   * Returns whether kube-proxy's rules are up to date. Its {@code /healthz} also fails on a node
+   * that is being deleted, so {@code /livez} then decides. Other proxies do not have that path.
+   */
+  static boolean isLive(InetSocketAddress endpoint, Duration timeout) {
+    String health = status(endpoint, "/healthz", timeout);
+    return (health.endsWith(" 503") ? status(endpoint, "/livez", timeout) : health)
+        .endsWith(" 200");
+  }
+
+  /**
+   * Returns a response up to its status code, or an empty string if there is none. It uses a plain
    * socket, because an HTTP client would build a connection pool for each port, which costs much
    * more than the request.
    */
-  static boolean answersOk(InetSocketAddress endpoint, Duration timeout) {
+  private static String status(InetSocketAddress endpoint, String path, Duration timeout) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(endpoint, (int) timeout.toMillis());
       socket.setSoTimeout((int) timeout.toMillis());
-      socket.getOutputStream().write(REQUEST);
-      return new String(socket.getInputStream().readNBytes(STATUS_LENGTH), US_ASCII)
-          .endsWith(" 200");
+      socket.getOutputStream().write(REQUEST.formatted(path).getBytes(US_ASCII));
+      return new String(socket.getInputStream().readNBytes(STATUS_LENGTH), US_ASCII);
     } catch (IOException e) {
-      return false;
+      return "";
     }
   }
 }

@@ -114,7 +114,7 @@ public final class KubeProxyHealth {
 
   private ProxyAnswer askKubeProxy() {
     boolean calico = hasInterface.test(CALICO_INTERFACE);
-    if (isHealthy(ports.health())) {
+    if (ports.health().stream().anyMatch(port -> KubeProxyClient.isLive(port, timeout))) {
       ProxyAnswer withoutCalico =
           hasInterface.test(CILIUM_INTERFACE) ? ProxyAnswer.CILIUM_HEALTHY : ProxyAnswer.HEALTHY;
       return calico ? ProxyAnswer.CALICO_HEALTHY : withoutCalico;

@@ -94,4 +94,23 @@ class KubeProxyHealthTest {
           .isEqualTo(answer);
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({"200, HEALTHY", "503, NONE"})
+  void healthzFails_asOnANodeThatIsBeingDeleted_livezDecides(int status, ProxyAnswer answer)
+      throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
+    server.createContext("/healthz", exchange -> exchange.sendResponseHeaders(503, -1));
+    server.createContext("/livez", exchange -> exchange.sendResponseHeaders(status, -1));
+    server.start();
+    try {
+      var ports = new Ports(List.of(server.getAddress()), List.of(), List.of());
+      var health = new KubeProxyHealth(ports, "eth0"::equals, () -> Mode.DSR_WITH_MAGLEV, TIMEOUT);
+      assertThat(health.check())
+          .succeedsWithin(TIMEOUT)
+          .isEqualTo(new Answers(answer, CiliumReport.NONE));
+    } finally {
+      server.stop(0);
+    }
+  }
 }
