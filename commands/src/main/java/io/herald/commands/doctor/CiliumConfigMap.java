@@ -42,4 +42,9 @@ public record CiliumConfigMap(Tree data) {
             ? Set.of("", "lbipam").contains(data.text("default-lb-service-ipam"))
             : loadBalancerClass.startsWith("io.cilium/"));
   }
+
+  /** Returns whether Cilium gives the nodes' addresses to these Services, which needs no pool. */
+  boolean assignsNodeAddresses(String loadBalancerClass) {
+    return loadBalancerClass.isEmpty() && data.text("default-lb-service-ipam").equals("nodeipam");
+  }
 }

@@ -6,7 +6,6 @@ import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Checks whether Cilium assigns addresses to Herald's Services too. Cilium starts to do so as soon
@@ -20,28 +19,36 @@ public final class CiliumPoolsCheck {
   private CiliumPoolsCheck() {}
 
   /**
-   * Returns one warning if a CiliumLoadBalancerIPPool exists and Cilium handles the same Services
-   * as Herald. If the user may not list the pools, it passes a message to {@code note} instead.
+   * Returns one warning if Cilium assigns addresses to the same Services as Herald, from a pool or
+   * from its nodes. If the user may not list the pools, it passes a message to {@code note}
+   * instead.
    *
-   * @param config reads Cilium's settings. It is called only if the cluster may have a pool
    * @param loadBalancerClass the class that Herald serves, or an empty string
    */
   public static List<Problem> findings(
       ClusterAccess cluster,
-      Supplier<CiliumConfigMap> config,
+      CiliumConfigMap cilium,
       String loadBalancerClass,
       Consumer<String> note)
       throws AccessException {
+    if (cilium.assignsNodeAddresses(loadBalancerClass)) {
+      return List.of(
+          Problem.warning(
+              ProblemCode.OTHER_LOAD_BALANCER,
+              "ConfigMap cilium-config",
+              "Cilium writes the nodes' addresses into every Service without a class: both would overwrite the status of the same Services",
+              "set Cilium's defaultLBServiceIPAM to none (docs/cilium.md)"));
+    }
     for (String version : VERSIONS) {
       try {
         return cluster.list(GROUP + "/" + version + "/ciliumloadbalancerippools").stream()
             .limit(1)
-            .filter(pool -> config.get().assignsAddresses(loadBalancerClass))
+            .filter(pool -> cilium.assignsAddresses(loadBalancerClass))
             .map(pool -> warning(pool.at("metadata").text("name")))
             .toList();
       } catch (AccessException e) {
         if (e.isUnauthorizedOrForbidden()) {
-          if (mayBeInstalled(cluster) && config.get().assignsAddresses(loadBalancerClass)) {
+          if (mayBeInstalled(cluster) && cilium.assignsAddresses(loadBalancerClass)) {
             note.accept(
                 "skipped the check of whether Cilium assigns addresses; it needs the permission to list CiliumLoadBalancerIPPools");
           }

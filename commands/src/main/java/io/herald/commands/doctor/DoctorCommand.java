@@ -109,7 +109,7 @@ public final class DoctorCommand extends ClusterSubcommand {
     findings.addAll(
         CiliumPoolsCheck.findings(
             client.cluster(),
-            () -> CiliumConfigMap.read(client.cluster(), workloads),
+            CiliumConfigMap.read(client.cluster(), workloads),
             speakers.settings().loadBalancerClass(),
             progress::note));
     if (speakers.allocator().flatMap(view -> view.document().problems()).isEmpty()) {

@@ -169,7 +169,8 @@ final class ClusterInstaller {
   private boolean check(InstallFindings findings, SavedObjects saved) throws IOException {
     new InstallChecks(facts, findings).run(options, plan.features(), source, plan.daemonSet());
     String loadBalancerClass = facts.settings().text("HERALD_SERVICES_LOAD_BALANCER_CLASS");
-    CiliumPoolsCheck.findings(client.cluster(), facts::cilium, loadBalancerClass, findings::skipped)
+    CiliumPoolsCheck.findings(
+            client.cluster(), facts.cilium(), loadBalancerClass, findings::skipped)
         .forEach(
             cilium ->
                 findings.problem(cilium.subject() + ": " + cilium.message() + "; " + cilium.fix()));

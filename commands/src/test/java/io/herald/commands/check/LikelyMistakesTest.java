@@ -68,6 +68,7 @@ class LikelyMistakesTest {
           lbipam.cilium.io/ips: 10.0.0.9        | loadBalancerIP: 10.0.0.9 | No problems found
           lbipam.cilium.io/ips: 10.0.0.9        | loadBalancerClass: io.cilium/l2-announcer | No problems found
           lbipam.cilium.io/ips: 10.0.0.9, metallb.io/loadBalancerIPs: 10.0.0.9 | '' | No problems found
+          service.cilium.io/node: edge          | '' | of Cilium.* spec.nodeSelectors of its L2Advertisement
           herald.io/spred: "true"               | '' | write herald.io/spread,
           herald.io/spread: "yes"               | '' | is "yes", so the Service is not spread
           herald.io/probe: "no"                 | '' | web: metadata.annotations.herald.io/probe: is "no", so the Service is probed as if it had no such annotation

@@ -15,6 +15,7 @@ final class ForeignAnnotations {
 
   private static final String ADDRESS = "loadBalancerIPs";
   private static final String MAC = "kube-vip.io/hwaddr";
+  private static final String NODE = "service.cilium.io/node";
   private static final String SHARING = "allow-shared-ip";
 
   /**
@@ -36,7 +37,9 @@ final class ForeignAnnotations {
           new Foreign("loxilb.io/staticIP", "LoxiLB", ADDRESS),
           new Foreign("projectcalico.org/loadBalancerIPs", "Calico", ADDRESS),
           new Foreign("purelb.io/addresses", "PureLB", ADDRESS),
-          new Foreign("purelb.io/allow-shared-ip", "PureLB", SHARING));
+          new Foreign("purelb.io/allow-shared-ip", "PureLB", SHARING),
+          new Foreign(NODE, "Cilium", ""),
+          new Foreign(NODE + "-selector", "Cilium", ""));
 
   private ForeignAnnotations() {}
 
@@ -65,6 +68,9 @@ final class ForeignAnnotations {
   private static String fix(Foreign foreign, Map<String, String> annotations) {
     if (foreign.name().equals(MAC)) {
       return "remove it, and change the router's reservation to the MAC address that herald explain shows";
+    }
+    if (foreign.name().startsWith(NODE)) {
+      return "select the same nodes in spec.nodeSelectors of its L2Advertisement, because Cilium serves it only on those";
     }
     // Suggest a DHCP pool if the requested address is 0.0.0.0, which is how a Service asks kube-vip
     // for an address from DHCP.
