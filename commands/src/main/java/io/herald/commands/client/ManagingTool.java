@@ -1,6 +1,5 @@
 package io.herald.commands.client;
 
-import java.util.Comparator;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
@@ -10,6 +9,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,7 +79,8 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
     flux(cluster, Kind.FLUX_KUSTOMIZATION, labels).ifPresent(tools::add);
     String id = daemonSet.at("metadata", "annotations").text(ARGO_ID).replaceFirst(":.*", "");
     argo(cluster, id.isEmpty() ? labels.text(ARGO_LABEL) : id).ifPresent(tools::add);
-    // Other tools also set this label, so it counts only if an Application for this cluster is found.
+    // Other tools also set this label, so it counts only if an Application for this cluster is
+    // found.
     argo(cluster, labels.text("app.kubernetes.io/instance"))
         .filter(ManagingTool::confirmed)
         .ifPresent(tools::add);
@@ -150,7 +151,8 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
     String own = metadata.text("namespace");
     String annotated = metadata.at("annotations").text("meta.helm.sh/release-namespace");
     Optional<ManagingTool> assumed =
-        Optional.of(new ManagingTool(Kind.HELM, name, annotated.isEmpty() ? own : annotated, false));
+        Optional.of(
+            new ManagingTool(Kind.HELM, name, annotated.isEmpty() ? own : annotated, false));
     if (!verify) {
       return assumed;
     }

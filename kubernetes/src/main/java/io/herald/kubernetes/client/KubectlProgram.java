@@ -1,9 +1,9 @@
 package io.herald.kubernetes.client;
 
-import java.io.InputStream;
 import io.herald.runtime.threads.Threads;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
