@@ -1,7 +1,7 @@
 package io.herald.commands.addresses;
 
-import io.herald.allocator.explain.AddressesAnswer.Entry;
 import io.herald.allocator.explain.AddressesAnswer;
+import io.herald.allocator.explain.AddressesAnswer.Entry;
 import io.herald.commands.addresses.AddressRows.Announcement;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;

@@ -1,7 +1,7 @@
 package io.herald.commands.explain;
 
-import io.herald.allocator.explain.ServiceAnswer.Eligibility;
 import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.allocator.explain.ServiceAnswer.Eligibility;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Service;
 import io.herald.view.DepartingNodes;
