@@ -144,7 +144,9 @@ public final class ValuePublisher<T> {
       unconfirmed = revision.parts().size();
       if (unconfirmed == 0) {
         writeHead();
-      } else {
+      } else if (!timers.isTimerActive(new PartsTimedOut<T>())) {
+        // A running timer keeps its deadline, so that a series of revisions cannot postpone the
+        // head for ever while one speaker does not confirm.
         timers.startSingleTimer(new PartsTimedOut<>(), PARTS_TIMEOUT);
       }
     } else {
