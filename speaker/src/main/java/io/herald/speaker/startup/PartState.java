@@ -9,6 +9,9 @@ sealed interface PartState {
   /** The state of a part that is turned on, but has neither worked nor failed yet. */
   PartState STARTS = new Starts();
 
+  /** The state of another speaker's part that fails, and is known never to have worked. */
+  PartState NEVER_WORKED = new Fails("it has never worked");
+
   record Works() implements PartState {}
 
   record Starts() implements PartState {}

@@ -36,6 +36,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -65,6 +68,9 @@ public final class TrialChecks {
   private boolean allocatorWorks;
   private Map<SpeakerPart, PartState> allocatorFaults = Map.of();
   private Map<Pod, Map<SpeakerPart, PartState>> answers = Map.of();
+
+  /** The records of the other nodes on which a BGP session is down, by node name. */
+  private final Map<String, TrialRecord> records = new ConcurrentHashMap<>();
 
   public TrialChecks(
       Settings settings,
@@ -104,6 +110,45 @@ public final class TrialChecks {
         faulty && !update.isLast()
             ? system.get().map(running -> ask(running, update.others())).orElse(answers)
             : Map.of();
+    system.get().ifPresent(running -> readRecords(running, update.others()));
+  }
+
+  /** Reads, once, the record of each node with a BGP session that is down. */
+  private void readRecords(ActorSystem<?> running, List<Pod> pods) {
+    CompletableFuture.allOf(
+            pods.stream()
+                .map(Pod::node)
+                .filter(node -> !records.containsKey(node) && hasSessionDown(node))
+                .map(
+                    node ->
+                        TrialReplica.RECORDS
+                            .read(running, node)
+                            .thenAccept(
+                                found -> found.ifPresent(trial -> records.put(node, trial))))
+                .toArray(CompletableFuture<?>[]::new))
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(unanswered -> null)
+        .join();
+  }
+
+  private boolean hasSessionDown(String node) {
+    return bgp.flatMap(router -> router.reportOf(node)).stream()
+        .flatMap(report -> report.sessions().stream())
+        .anyMatch(session -> !session.established());
+  }
+
+  /**
+   * Returns another speaker's parts, with those marked that its record shows never to have worked.
+   */
+  static Map<SpeakerPart, PartState> withHistory(
+      Map<SpeakerPart, PartState> parts, TrialRecord trial) {
+    Map<SpeakerPart, PartState> marked = new HashMap<>(parts);
+    marked.replaceAll(
+        (part, state) ->
+            state instanceof PartState.Fails && trial.hasNeverWorked(part)
+                ? PartState.NEVER_WORKED
+                : state);
+    return marked;
   }
 
   private Map<SpeakerPart, PartState> testAllocator() {
@@ -129,7 +174,8 @@ public final class TrialChecks {
       Map<SpeakerPart, PartState> results = new HashMap<>(answers.getOrDefault(pod, Map.of()));
       bgp.flatMap(router -> router.reportOf(pod.node()))
           .ifPresent(report -> results.putAll(ofRouter(report, List.of())));
-      others.put(pod, results);
+      TrialRecord trial = records.get(pod.node());
+      others.put(pod, trial == null ? results : withHistory(results, trial));
     }
     return TrialFaults.of(update, baseline, own, others);
   }

@@ -75,7 +75,12 @@ record TrialFaults(List<Fault> ofRevision, List<SpeakerPart> awaited) {
     List<Pod> working =
         users.stream().filter(pod -> others.get(pod).get(part).equals(PartState.WORKS)).toList();
     if (baseline.working().contains(part.key())) {
-      boolean peerIsDown = part.needsPeer() && !users.isEmpty() && working.isEmpty();
+      // A session that has never worked says nothing about the peer.
+      boolean peerIsDown =
+          part.needsPeer()
+              && working.isEmpty()
+              && users.stream()
+                  .anyMatch(pod -> !others.get(pod).get(part).equals(PartState.NEVER_WORKED));
       return peerIsDown ? Verdict.PASS : Verdict.STOP;
     } else if (update.isLast() || working.isEmpty() || 2 * working.size() < users.size()) {
       return Verdict.PASS;

@@ -15,9 +15,17 @@ import java.util.stream.Stream;
  * @param passed whether the speaker's trial has ended
  * @param baseline the parts with which the speaker is compared in its trial
  * @param parts the speaker's own parts
+ * @param worked the keys of the parts that have ever worked on this node. The list is empty if that
+ *     is unknown, as with speakers up to release 0.8.0
  */
 public record TrialRecord(
-    String process, String revision, String previous, boolean passed, Parts baseline, Parts parts) {
+    String process,
+    String revision,
+    String previous,
+    boolean passed,
+    Parts baseline,
+    Parts parts,
+    List<String> worked) {
 
   /** The {@linkplain SpeakerPart#key keys} of the parts that are known to work or to fail. */
   public record Parts(List<String> working, List<String> failing) {
@@ -72,20 +80,33 @@ public record TrialRecord(
         baseline = last.parts;
       }
     }
-    return new TrialRecord(process, revision, previous, false, baseline, Parts.UNKNOWN);
+    List<String> worked =
+        before
+            .trial()
+            .map(last -> union(last.worked, last.parts.working))
+            .orElse(before.reported().working);
+    return new TrialRecord(process, revision, previous, false, baseline, Parts.UNKNOWN, worked);
   }
 
   private Parts faults() {
-    return new Parts(
-        List.of(),
-        Stream.concat(baseline.failing.stream(), parts.failing.stream()).distinct().toList());
+    return new Parts(List.of(), union(baseline.failing, parts.failing));
+  }
+
+  private static List<String> union(List<String> some, List<String> others) {
+    return Stream.concat(some.stream(), others.stream()).distinct().toList();
+  }
+
+  /** Returns whether the part is known never to have worked on this node. */
+  boolean hasNeverWorked(SpeakerPart part) {
+    return !worked.isEmpty() && !worked.contains(part.key());
   }
 
   TrialRecord with(Parts own) {
-    return new TrialRecord(process, revision, previous, passed, baseline, own);
+    return new TrialRecord(
+        process, revision, previous, passed, baseline, own, union(worked, own.working));
   }
 
   TrialRecord thatPassed() {
-    return new TrialRecord(process, revision, previous, true, Parts.UNKNOWN, parts);
+    return new TrialRecord(process, revision, previous, true, Parts.UNKNOWN, parts, worked);
   }
 }

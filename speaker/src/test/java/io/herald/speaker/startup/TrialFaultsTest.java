@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -203,5 +204,36 @@ class TrialFaultsTest {
   private static Map<SpeakerPart, PartState> withSelfTest(String result) {
     String state = "{rings: {enabled: true}, rules: {selfTest: %s}}".formatted(result);
     return TrialChecks.ofState(StateDocument.read(Tree.parse(state).fields()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Columns: the other node's earlier sessions, if it has recorded them, and the number of
+    // faults.
+    "a:down, 2",
+    "a:up,   0",
+    "'',     0"
+  })
+  void lastSessionBreaks_thePeerIsBlamed_unlessTheOtherNodesSessionHasNeverWorked(
+      String earlier, int faults) {
+    var trial = TrialRecord.first("1", "old", false, TrialRecord.Predecessor.UNKNOWN);
+    if (!earlier.isEmpty()) {
+      var before =
+          new TrialRecord.Predecessor(
+              Optional.of(
+                  trial.with(Parts.of(sessions(earlier))).with(Parts.of(sessions("a:down")))),
+              Parts.UNKNOWN);
+      trial = TrialRecord.first("2", "old", false, before).thatPassed();
+    }
+    var other = pod("n", "old", true);
+
+    var found =
+        TrialFaults.of(
+            new PodUpdate(pod("own", "new", false), List.of(other)),
+            Parts.of(sessions("a:up")),
+            sessions("a:down"),
+            Map.of(other, TrialChecks.withHistory(sessions("a:down"), trial)));
+
+    assertThat(found.ofRevision()).hasSize(faults);
   }
 }

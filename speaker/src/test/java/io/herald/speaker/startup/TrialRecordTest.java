@@ -121,7 +121,7 @@ class TrialRecordTest {
         {"process": "1", "revision": "B", "previous": "A", "passed": true, "later": 1,
          "baseline": {"working": ["NODE_RULES"]}, "parts": {"failing": ["NODE_RULES"]}}
         """;
-    var expected = new TrialRecord("1", "B", "A", true, rules("works"), rules("fails"));
+    var expected = new TrialRecord("1", "B", "A", true, rules("works"), rules("fails"), List.of());
     Codec<TrialRecord> codec = TrialReplica.RECORDS.reports();
 
     assertThat(codec.read(Codec.<String>json(Json::parse, Object::toString).write(json)))
