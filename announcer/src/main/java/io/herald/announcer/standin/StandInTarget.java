@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  *     test
  * @param port the TCP port that the node's speaker listened on
  * @param turn the time slots in which this speaker probes the node
- * @param presumedUp whether to answer for the node even before it has replied to a probe
+ * @param presumedUp whether to answer for the node even before it has replied to a probe, because
+ *     the forwarding check has reached it at its MAC addresses
  */
 public record StandInTarget(
     String node,

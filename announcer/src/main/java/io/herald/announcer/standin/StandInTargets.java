@@ -11,7 +11,9 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
+import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -152,7 +154,19 @@ public final class StandInTargets {
         tests ? others : List.of(),
         report.memberId().port(),
         turn,
-        turn.standby() && states.get(node).kernelAnswers());
+        turn.standby() && states.get(node).kernelAnswers() && wasReached(report, reports.values()));
+  }
+
+  /**
+   * Returns whether the forwarding check has reached the node at the MAC addresses that it reports.
+   * A working IP connection does not show that, because a Wi-Fi extender presents the node to the
+   * LAN under another MAC address.
+   */
+  private static boolean wasReached(SpeakerReport node, Collection<SpeakerReport> all) {
+    return node.checks().result() == CheckReport.Result.WORKS
+        && all.stream()
+            .flatMap(report -> report.checks().silentPaths().stream())
+            .noneMatch(path -> path.node().equals(node.node()));
   }
 
   /**

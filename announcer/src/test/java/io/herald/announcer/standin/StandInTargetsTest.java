@@ -15,12 +15,16 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.SilentPath;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -54,7 +58,12 @@ class StandInTargetsTest {
             true,
             List.of(Cidr.parse("192.0.2." + number + "/24")));
     return new SpeakerReport(
-        node, new MemberId("192.0.2." + number + ":7946#1"), List.of(link), false);
+            node, new MemberId("192.0.2." + number + ":7946#1"), List.of(link), false)
+        .withChecks(Optional.empty(), checks(Result.WORKS, List.of()));
+  }
+
+  private static CheckReport checks(Result result, List<SilentPath> silent) {
+    return new CheckReport(result, CheckReport.KubeProxy.HEALTHY, Map.of(), silent);
   }
 
   private static Assignment assignment(IpAddress address) {
@@ -176,5 +185,29 @@ class StandInTargetsTest {
     StandInTarget target = follow(Set.of());
     assertThat(target.addresses()).containsOnlyKeys(FIRST, SECOND);
     assertThat(target.otherStandIns()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "WORKS, false, true",
+    "UNKNOWN, false, false",
+    "NOT_RUN, false, false",
+    "WORKS, true, false"
+  })
+  void node_isAnsweredForBeforeItsFirstReply_onlyIfItsMacAddressesWereReached(
+      Result result, boolean silentCard, boolean presumed) {
+    var path = new SilentPath("a", "eth0", FIRST, false, Optional.empty(), Set.of());
+    var reports =
+        Map.of(
+            "a", report("a", 1).withChecks(Optional.empty(), checks(result, List.of())),
+            "c",
+                report("c", 3)
+                    .withChecks(
+                        Optional.empty(),
+                        checks(Result.WORKS, silentCard ? List.of(path) : List.of())));
+
+    targets.update(PLAN, reports, planned -> true);
+
+    assertThat(told).map(StandInTarget::presumedUp).containsExactly(presumed);
   }
 }
