@@ -72,12 +72,19 @@ public final class ReportedChecks {
     }
     String nodes =
         unknown.size() > MAX_NAMED ? unknown.size() + " nodes" : String.join(", ", unknown);
+    // A missing clusterCIDR affects all nodes, and a node counts as broken only if another works.
+    boolean hasWorked =
+        !nodes(report -> report.result() == Result.WORKS || report.result() == Result.BROKEN)
+            .isEmpty();
+    String causes =
+        hasWorked
+            ? "The check works on other nodes. Look for a firewall, a Wi-Fi extender, another network, or a second host with the node's IP address."
+            : "This is normal with one node, an eBPF data plane, or a firewall between the nodes. Otherwise, set kube-proxy's clusterCIDR to the pod network.";
     return Optional.of(
         "Note: the result of the forwarding check is unknown for "
             + nodes
-            + ", so lost kube-proxy rules would move no address. This is normal with one node, an"
-            + " eBPF data plane, or a firewall between the nodes. Otherwise, set kube-proxy's"
-            + " clusterCIDR to the pod network.");
+            + ", so lost kube-proxy rules would move no address. "
+            + causes);
   }
 
   /** Returns a problem for each node whose service proxy is down while another node's works. */

@@ -113,6 +113,15 @@ class NodeChecksTest {
   }
 
   @Test
+  void forwardingCheckWorksOnNoNode_doctorAdvisesClusterCidr() throws IOException {
+    checked("n1", "unknown", "down", PLAN.formatted("n2"));
+    checked("n2", "unknown", "down", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
+
+    assertThat(herald("doctor")).as(out).isZero();
+    assertThat(out).contains("set kube-proxy's clusterCIDR");
+  }
+
+  @Test
   void forwardingCheckIsUnknown_statusAndDoctorReportIt_withoutAnAlarm() throws IOException {
     checked("n1", "unknown", "down", PLAN.formatted("n2"));
     checked("n2", "works", "down", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
@@ -120,8 +129,8 @@ class NodeChecksTest {
     for (String command : List.of("status", "doctor")) {
       assertThat(herald(command)).as(out).isZero();
       assertThat(out)
-          .contains("the forwarding check is unknown for n1,", "set kube-proxy's clusterCIDR")
-          .doesNotContain("not healthy");
+          .contains("the forwarding check is unknown for n1,", "works on other nodes")
+          .doesNotContain("not healthy", "clusterCIDR");
       herald(command, "--output=json");
       assertThat(out.replaceAll("\\s", "")).contains("\"forwardingUnknown\":[\"n1\"]");
     }

@@ -24,6 +24,7 @@ import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.api.EventReason;
+import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.packets.link.RawSyns;
 import io.herald.speaker.adapters.GatewayNetwork;
@@ -121,7 +122,8 @@ public final class LongLivedComponents implements AutoCloseable {
         settings.interfaces().promiscuous(),
         settings.announcing().refreshInterval(),
         settings.announcing().packetsPerSecond(),
-        settings.announcing().standIn());
+        settings.announcing().standIn(),
+        IpAddress.tryParse(settings.network().host()));
   }
 
   private void openHeartbeat(SpeakerContext context) {

@@ -37,7 +37,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -90,6 +89,7 @@ public final class Wire implements LanHostProbes, AutoCloseable {
   private final KernelChecks kernel = KernelChecks.ofNode();
   private final ProbePorts probePorts = new ProbePorts();
   private final PacketCeiling ceiling;
+  private final NodeAddressWatch nodeAddress;
   private volatile List<Link> links = List.of();
 
   // The components of the packet I/O, grouped in the order in which the constructor creates them.
@@ -117,6 +117,9 @@ public final class Wire implements LanHostProbes, AutoCloseable {
    */
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
+    nodeAddress =
+        new NodeAddressWatch(
+            settings.nodeAddress(), this::isSpeaker, NodeAddressWatch::isOnThisNode);
     ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
 
     // Create the sender thread, and the components that manage the network interfaces.
@@ -166,6 +169,7 @@ public final class Wire implements LanHostProbes, AutoCloseable {
             standIn,
             settings.standIn(),
             speakers,
+            nodeAddress,
             ports,
             monitor,
             thread);
@@ -268,6 +272,7 @@ public final class Wire implements LanHostProbes, AutoCloseable {
     Map<IpAddress, LinkSelection> selections = new HashMap<>();
     entries.forEach((address, entry) -> selections.put(address, entry.announced().links()));
     all.addAll(kernel.problems(links, selections));
+    all.addAll(nodeAddress.problems(System.nanoTime()));
     return all;
   }
 
@@ -330,9 +335,11 @@ public final class Wire implements LanHostProbes, AutoCloseable {
     if (frame != null && !synProber.onFrame(port, frame)) {
       responder.onFrame(port, frame);
       standIn.onFrame(port, frame);
-      Optional.ofNullable(EthernetFrame.decode(frame))
-          .flatMap(decoded -> NeighborFrames.reply(port.name(), decoded))
-          .ifPresent(this::onReply);
+      EthernetFrame decoded = EthernetFrame.decode(frame);
+      if (decoded != null) {
+        NeighborFrames.reply(port.name(), decoded).ifPresent(this::onReply);
+        nodeAddress.onFrame(port.link(), decoded, System.nanoTime());
+      }
     }
   }
 

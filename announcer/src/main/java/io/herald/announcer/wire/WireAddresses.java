@@ -38,6 +38,7 @@ record WireAddresses(
     StandIn standIn,
     boolean canStandIn,
     SpeakerMacs speakers,
+    NodeAddressWatch nodeAddress,
     LinkPorts ports,
     LinkMonitor monitor,
     SenderThread thread)
@@ -157,7 +158,7 @@ record WireAddresses(
 
   @Override
   public void updatePools(Collection<IpRange> ranges) {
-    CaptureFilter filter = CaptureFilter.of(ranges);
+    CaptureFilter filter = CaptureFilter.of(nodeAddress.withNodeAddress(ranges));
     monitor.execute(() -> ports.preferFilter(filter));
   }
 }

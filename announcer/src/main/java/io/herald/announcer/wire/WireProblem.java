@@ -38,7 +38,9 @@ public record WireProblem(Kind kind, String subject, String message, String fix)
      */
     PACKETS_DROPPED,
     /** The network drops the ARP replies that stand-ins send on behalf of another node. */
-    STAND_IN_DROPPED
+    STAND_IN_DROPPED,
+    /** Another host uses the node's own IP address. */
+    NODE_ADDRESS_IN_USE
   }
 
   @Override

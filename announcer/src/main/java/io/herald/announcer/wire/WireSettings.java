@@ -1,7 +1,9 @@
 package io.herald.announcer.wire;
 
+import io.herald.model.net.IpAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -14,13 +16,15 @@ import java.util.regex.Pattern;
  * @param packetsPerSecond the limit for unsolicited ARP and NDP packets, including probes: at least
  *     {@value #MIN_PACKETS_PER_SECOND}, or 0 to limit only the ARP of a few addresses
  * @param standIn whether to answer ARP and NDP for nodes whose speaker is down
+ * @param nodeAddress the node's own IP address, whose use by another host is reported
  */
 public record WireSettings(
     List<Pattern> excludedInterfaces,
     boolean promiscuous,
     Duration refreshInterval,
     int packetsPerSecond,
-    boolean standIn) {
+    boolean standIn,
+    Optional<IpAddress> nodeAddress) {
 
   /**
    * The lowest limit for unsolicited ARP and NDP packets per second that may be configured. A lower

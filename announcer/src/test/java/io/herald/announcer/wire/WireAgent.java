@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -54,7 +55,8 @@ public final class WireAgent implements WireListener {
             false,
             Duration.ofMinutes(1),
             0,
-            true);
+            true,
+            Optional.empty());
     try (Wire wire = Wire.open(settings, new WireAgent());
         BufferedReader in =
             new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {

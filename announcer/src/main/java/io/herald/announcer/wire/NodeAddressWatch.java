@@ -1,0 +1,116 @@
+package io.herald.announcer.wire;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.EthernetFrame;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Finds other hosts that send ARP from this node's own IP address, as a clone of its virtual
+ * machine does. It only listens and reports, and never moves an address. The node's other addresses
+ * are not watched, because they may float between hosts. Thread-safe.
+ */
+final class NodeAddressWatch {
+
+  /** How long a host is reported after its last frame. An idle host broadcasts ARP only rarely. */
+  static final Duration MEMORY = Duration.ofMinutes(3);
+
+  private static final int MAX_HOSTS = 4;
+
+  private record Sighting(Link link, long at) {}
+
+  private final Optional<IpAddress> address;
+  private final Predicate<MacAddress> isSpeaker;
+  private final Predicate<MacAddress> isLocal;
+  private final Map<MacAddress, Sighting> sightings = new LinkedHashMap<>();
+
+  /**
+   * Creates a watch, which does nothing unless the node has an IPv4 address.
+   *
+   * @param isLocal tests whether any interface of this node, even an excluded one, has a MAC
+   *     address. It may be slow, and is not called on the capture threads
+   */
+  NodeAddressWatch(
+      Optional<IpAddress> address, Predicate<MacAddress> isSpeaker, Predicate<MacAddress> isLocal) {
+    this.address = address.filter(IpAddress::isIpv4);
+    this.isSpeaker = isSpeaker;
+    this.isLocal = isLocal;
+  }
+
+  /** Returns the ranges to capture. An empty list stays empty, because it captures all ARP. */
+  List<IpRange> withNodeAddress(Collection<IpRange> pools) {
+    List<IpRange> ranges = new ArrayList<>(pools);
+    address.filter(own -> !pools.isEmpty()).ifPresent(own -> ranges.add(IpRange.of(own)));
+    return ranges;
+  }
+
+  void onFrame(Link link, EthernetFrame frame, long now) {
+    if (frame.payload() instanceof ArpPacket arp
+        && address.filter(arp.senderProtocol()::equals).isPresent()
+        && link.subnets().stream().anyMatch(own -> own.address().equals(arp.senderProtocol()))
+        && link.macs().noneMatch(arp.senderHardware()::equals)
+        && !isSpeaker.test(frame.source())) {
+      record(arp.senderHardware(), link, now);
+    }
+  }
+
+  private synchronized void record(MacAddress mac, Link link, long now) {
+    forgetOld(now);
+    if (sightings.size() < MAX_HOSTS || sightings.containsKey(mac)) {
+      sightings.put(mac, new Sighting(link, now));
+    }
+  }
+
+  private void forgetOld(long now) {
+    sightings.values().removeIf(sighting -> now - sighting.at() > MEMORY.toNanos());
+  }
+
+  private synchronized Map<MacAddress, Sighting> recent(long now) {
+    forgetOld(now);
+    return new LinkedHashMap<>(sightings);
+  }
+
+  List<WireProblem> problems(long now) {
+    return recent(now).entrySet().stream()
+        .filter(seen -> !isLocal.test(seen.getKey()))
+        .map(seen -> problem(seen.getKey(), seen.getValue().link()))
+        .toList();
+  }
+
+  private WireProblem problem(MacAddress foreign, Link link) {
+    return new WireProblem(
+        WireProblem.Kind.NODE_ADDRESS_IN_USE,
+        link.name(),
+        "another host, with the MAC address %s, has used this node's IP address %s within the last %d minutes, and can get its traffic; the node's own MAC address on %s is %s"
+            .formatted(foreign, address.orElseThrow(), MEMORY.toMinutes(), link.name(), link.mac()),
+        "give that host another address; it may be a clone of this node, or the DHCP range may include the nodes");
+  }
+
+  /** Returns whether an interface of this node has the MAC address, or that cannot be ruled out. */
+  static boolean isOnThisNode(MacAddress mac) {
+    try {
+      for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+        if (Arrays.equals(device.getHardwareAddress(), mac.toBytes())) {
+          return true;
+        }
+      }
+      return false;
+    } catch (SocketException e) {
+      return true;
+    }
+  }
+}
