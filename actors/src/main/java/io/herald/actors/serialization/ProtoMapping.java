@@ -10,6 +10,7 @@ import io.herald.actors.serialization.proto.Service;
 import io.herald.actors.serialization.proto.Subnet;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
@@ -33,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Converts plans, claims, speakers' reports and basic values such as addresses to Protocol Buffers
@@ -253,6 +256,8 @@ final class ProtoMapping {
         .addAllSubnets(link.subnets().stream().map(ProtoMapping::toProto).toList())
         .addAllUnrouted(link.unrouted().stream().map(ProtoMapping::toProto).toList())
         .addAllMemberMacs(link.memberMacs().stream().map(MacAddress::value).toList())
+        .setBypassedIpv4(link.bypassed().contains(IpFamily.IPV4))
+        .setBypassedIpv6(link.bypassed().contains(IpFamily.IPV6))
         .build();
   }
 
@@ -265,7 +270,11 @@ final class ProtoMapping {
         link.getArp(),
         link.getSubnetsList().stream().map(ProtoMapping::fromProto).toList(),
         link.getUnroutedList().stream().map(ProtoMapping::fromProto).toList(),
-        link.getMemberMacsList().stream().map(MacAddress::new).toList());
+        link.getMemberMacsList().stream().map(MacAddress::new).toList(),
+        Stream.of(IpFamily.values())
+            .filter(
+                family -> family == IpFamily.IPV4 ? link.getBypassedIpv4() : link.getBypassedIpv6())
+            .collect(Collectors.toSet()));
   }
 
   private static Subnet toProto(Cidr subnet) {

@@ -62,6 +62,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("actors")
@@ -169,6 +170,16 @@ class HeraldSerializerTest {
     String manifest = Serializers.manifestFor(SERIALIZATION.findSerializerFor(message), message);
 
     assertThat(serializer().fromBinary(bytes, manifest)).isEqualTo(message);
+  }
+
+  @ParameterizedTest
+  @EnumSource(IpFamily.class)
+  void bypassedInterface_roundTrips(IpFamily family) throws Exception {
+    var link =
+        new Link("eth0", 2, new MacAddress(1), true, true, List.of()).bypassedIn(Set.of(family));
+
+    everyMessage_isBoundAndRoundTrips(
+        new SpeakerReport("a", new MemberId("192.168.1.12:7946#42"), List.of(link), false));
   }
 
   static List<Arguments> firstRelease() throws IOException {

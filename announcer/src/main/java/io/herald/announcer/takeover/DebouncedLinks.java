@@ -99,7 +99,15 @@ public final class DebouncedLinks {
         .keySet()
         .removeIf(feature -> feature.link().equals(name) && isBack(feature.what(), seen));
     return new Link(
-        name, seen.index(), seen.mac(), carrier, seen.arp(), subnets, unrouted, seen.memberMacs());
+        name,
+        seen.index(),
+        seen.mac(),
+        carrier,
+        seen.arp(),
+        subnets,
+        unrouted,
+        seen.memberMacs(),
+        seen.bypassed());
   }
 
   private static boolean isBack(Object what, Link seen) {

@@ -10,6 +10,8 @@ import io.herald.announcer.arpndp.ProbeResult;
 import io.herald.announcer.arpndp.SpeakerMacs;
 import io.herald.announcer.arpndp.WireEntry;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -96,13 +98,13 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
 
   /**
    * Handles a frame that one local interface has received from another, which shows that both are
-   * on the same segment. If the receiver has the higher interface index, it stops answering and the
-   * sender announces its addresses again, so that each address has only one MAC address on the
-   * segment.
+   * on the same segment. If the receiver comes later in {@link Link#bestFirst}, it stops answering
+   * and the sender announces its addresses again, so that each address has only one MAC address on
+   * the segment.
    */
   private void onSharedSegment(FramePort receiver, LinkCapture sender) {
     if (receiver instanceof LinkCapture port
-        && port.link().index() > sender.link().index()
+        && Link.bestFirst(IpFamily.IPV4).compare(port.link(), sender.link()) > 0
         && port.deferTo(sender)) {
       log.atInfo()
           .addKeyValue("link", port.name())

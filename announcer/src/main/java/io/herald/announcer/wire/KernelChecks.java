@@ -69,7 +69,12 @@ final class KernelChecks {
             .filter(link -> setting(link, "rp_filter").equals(Optional.of(STRICT)))
             .filter(
                 link ->
-                    announced.keySet().stream().anyMatch(at -> at.isIpv4() && link.isOnLink(at)))
+                    announced.entrySet().stream()
+                        .anyMatch(
+                            entry ->
+                                entry.getKey().isIpv4()
+                                    && link.isOnLink(entry.getKey())
+                                    && entry.getValue().includes(link.name())))
             .toList();
     if (!strict.isEmpty()) {
       Optional<Link> defaultLink = defaultLink(links, IpFamily.IPV4);

@@ -244,11 +244,15 @@ final class LinkCapture implements FramePort, AutoCloseable {
   }
 
   /**
-   * Records that {@code other}, a local interface with a lower index, is on the same segment and
-   * answers ARP and NDP instead of this one. Returns whether that was not recorded before.
+   * Records that {@code other}, a better local interface, is on the same segment and answers ARP
+   * and NDP instead of this one. Returns whether that was not recorded before.
    */
   boolean deferTo(LinkCapture other) {
     boolean changed = primary != other;
+    // The order of two interfaces changes with the routes, and they must never both be silent.
+    if (other.primary == this) {
+      other.primary = null;
+    }
     primary = other;
     return changed;
   }

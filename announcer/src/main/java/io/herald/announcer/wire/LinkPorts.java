@@ -131,14 +131,18 @@ final class LinkPorts implements AutoCloseable {
 
   /**
    * Stores an interface's new state. Returns whether the interface has to announce its addresses
-   * again, because it has regained its carrier or has a new MAC or link-local address.
+   * again, because it has regained its carrier, has a new MAC or link-local address, or has gained
+   * or lost the route to its subnet.
    */
   private boolean update(LinkCapture port, Link link) {
     Link old = port.link();
     port.update(link);
     boolean carrierBack = link.carrier() && !old.carrier();
     boolean ready =
-        carrierBack || !link.mac().equals(old.mac()) || !linkLocal(link).equals(linkLocal(old));
+        carrierBack
+            || !link.mac().equals(old.mac())
+            || !linkLocal(link).equals(linkLocal(old))
+            || !link.bypassed().equals(old.bypassed());
     if (ready) {
       renewGroups(port);
     }

@@ -115,4 +115,12 @@ class KernelChecksTest {
         .hasSize(drops ? 1 : 0)
         .allMatch(problem -> problem.fix().contains("net/ipv4/conf/bond0.20/rp_filter to 0"));
   }
+
+  @Test
+  void strictFilter_onACardInTheSubnetThatDoesNotAnnounce_isNoProblem() throws IOException {
+    set("all", "rp_filter", 1);
+    var announced = Map.of(ON_BOTH.get(0), LinkSelection.of(List.of("eth0")));
+
+    assertThat(checks.problems(List.of(ETH0, link("eth1", "192.168.1.2/24")), announced)).isEmpty();
+  }
 }

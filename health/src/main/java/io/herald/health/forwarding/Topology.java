@@ -13,7 +13,6 @@ import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.report.UnansweredPort;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -297,7 +296,7 @@ public record Topology(
             link ->
                 after(node)
                     .anyMatch(other -> ProbePath.between(other, node, link, family).isPresent()))
-        .min(Comparator.comparingInt(Link::index));
+        .min(Link.bestFirst(family));
   }
 
   Optional<Link> link(String node, String name) {

@@ -10,8 +10,10 @@ import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the subnet routes and default routes that this node lacks. The class lets the kernel look
@@ -87,7 +89,7 @@ public final class KernelRoutes {
   List<Cidr> missing(List<Cidr> subnets) throws IOException {
     List<Cidr> missing = new ArrayList<>();
     for (Cidr subnet : subnets) {
-      if (hasNeighbors(subnet) && !hasRouteTo(subnet)) {
+      if (hasNeighbors(subnet) && directSource(subnet).isEmpty()) {
         missing.add(new Cidr(subnet.network(), subnet.prefixLength()));
       }
     }
@@ -101,21 +103,40 @@ public final class KernelRoutes {
     return missing.stream().distinct().sorted(Comparator.comparing(Cidr::address)).toList();
   }
 
+  /**
+   * Returns the IP families in which the kernel reaches one of an interface's {@code subnets}
+   * through another interface, whose address it then selects as the source. The result becomes
+   * {@link Link#bypassed}.
+   *
+   * @throws IOException if a route lookup fails
+   */
+  Set<IpFamily> bypassed(List<Cidr> subnets) throws IOException {
+    List<IpAddress> own = subnets.stream().map(Cidr::address).toList();
+    Set<IpFamily> families = EnumSet.noneOf(IpFamily.class);
+    for (Cidr subnet : subnets) {
+      if (hasNeighbors(subnet)
+          && directSource(subnet).filter(source -> !own.contains(source)).isPresent()) {
+        families.add(subnet.address().family());
+      }
+    }
+    return families;
+  }
+
   private static boolean hasNeighbors(Cidr subnet) {
     IpAddress own = subnet.address();
     return !own.isLinkLocal() && subnet.prefixLength() < own.family().bits() - 1;
   }
 
   /**
-   * Returns whether the node has a direct route to {@code subnet}, by looking up the route to
-   * another address in it. Only the direct route selects a source address in the subnet; any other
-   * route, such as the default route, selects one outside.
+   * Returns the source address of the direct route to {@code subnet}, if there is one, by looking
+   * up the route to another address in it. Only the direct route selects a source address in the
+   * subnet; any other route, such as the default route, selects one outside.
    */
-  private boolean hasRouteTo(Cidr subnet) throws IOException {
+  private Optional<IpAddress> directSource(Cidr subnet) throws IOException {
     IpAddress neighbor = subnet.network().next();
     if (neighbor.equals(subnet.address())) {
       neighbor = neighbor.next();
     }
-    return lookup.sourceTowards(neighbor).filter(subnet::contains).isPresent();
+    return lookup.sourceTowards(neighbor).filter(subnet::contains);
   }
 }

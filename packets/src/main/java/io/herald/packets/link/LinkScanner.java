@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -313,7 +314,8 @@ public final class LinkScanner {
         // Report no missing routes for a member of a VRF. This process's route lookups use the
         // tables outside of any VRF, so they say nothing about that interface.
         isInVrf(name) ? List.of() : routes.missing(subnets),
-        memberMacs(name));
+        memberMacs(name),
+        isInVrf(name) ? Set.of() : routes.bypassed(subnets));
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -219,5 +221,18 @@ class LinkScannerTest {
     assertThat(scan()).isNotEqualTo(before);
     assertThat(scan().activeMembers()).containsEntry("bond0.20", List.of("eth1"));
     assertThat(before.links().get(0).macs()).contains(MacAddress.parse("02:00:00:00:00:0b"));
+  }
+
+  @Test
+  void twoCardsInOneSubnet_theOneWithoutTheKernelsRoute_isBypassed() throws IOException {
+    device("usb0", UP_BROADCAST_MULTICAST);
+    device("wlan0", UP_BROADCAST_MULTICAST);
+    var wifi = List.of(Cidr.parse("192.168.1.23/24"), Cidr.parse("fe80::2/64"));
+    scanner =
+        new LinkScanner(sys, name -> name.equals("usb0") ? ADDRESSES : wifi, ROUTES, List.of());
+
+    assertThat(scan().links())
+        .extracting(Link::bypassed)
+        .containsExactly(Set.of(), Set.of(IpFamily.IPV4));
   }
 }

@@ -19,11 +19,11 @@ final class LinkChoice {
 
   /**
    * Orders the interfaces whose subnets contain the address, the best first. The longest prefix
-   * wins, as in the kernel's routing table, and then the lowest interface index.
+   * wins, as in the kernel's routing table, and then {@link Link#bestFirst} decides.
    */
   private static Comparator<Link> bestFor(IpAddress address) {
     return Comparator.comparingInt((Link link) -> -prefixLength(link, address))
-        .thenComparingInt(Link::index);
+        .thenComparing(Link.bestFirst(address.family()));
   }
 
   private LinkChoice() {}

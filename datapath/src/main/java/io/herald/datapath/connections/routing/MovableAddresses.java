@@ -74,12 +74,27 @@ public record MovableAddresses(
     for (IpFamily family : IpFamily.values()) {
       AddressSet ofFamily = addresses.of(family);
       for (Link link : own.links()) {
-        segment(own.node(), link, family, reports, plan, ofFamily)
-            .ifPresent(
-                segment -> segments.put(new LocalView.LinkFamily(link.name(), family), segment));
+        if (!link.bypassed().contains(family) || isSelected(own.node(), link, plan, ofFamily)) {
+          segment(own.node(), link, family, reports, plan, ofFamily)
+              .ifPresent(
+                  segment -> segments.put(new LocalView.LinkFamily(link.name(), family), segment));
+        }
       }
     }
     return new MovableAddresses(addresses, segments);
+  }
+
+  private static boolean isSelected(String node, Link link, Plan plan, AddressSet addresses) {
+    return addresses.stream()
+        .flatMap(address -> plan.assignments().get(address).candidate(node).stream())
+        .anyMatch(candidate -> candidate.links().includes(link.name()));
+  }
+
+  /** Returns a node's interfaces, first those that its kernel uses for their subnets. */
+  private static List<Link> usedFirst(SpeakerReport report, IpFamily family) {
+    return report.links().stream()
+        .sorted(Comparator.comparing(link -> link.bypassed().contains(family)))
+        .toList();
   }
 
   private static Optional<Segment> segment(
@@ -97,7 +112,7 @@ public record MovableAddresses(
     Set<String> predecessors = new HashSet<>();
     Set<String> oldSpeakers = new HashSet<>();
     for (SpeakerReport report : reports) {
-      for (Link link : report.links()) {
+      for (Link link : usedFirst(report, family)) {
         Optional<IpAddress> nextHop = nextHop(own, link, family, report.memberId().host());
         if (mayHaveRules(report)
             && nextHop.isPresent()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.datapath.ThreeNodes;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
@@ -16,9 +17,11 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -71,5 +74,35 @@ class MovableAddressesTest {
                 .map(peer -> peer.nextHop().toString())
                 .collect(Collectors.joining()))
         .isEqualTo(nextHop);
+  }
+
+  @Test
+  void twoCardsInOneSubnet_onlyTheOneThatTheKernelUses_passesPackets() {
+    var wifi =
+        new Link("eth0", 2, new MacAddress(1), true, true, List.of(Cidr.parse("10.0.0.3/24")));
+    var cable =
+        new Link("usb0", 3, new MacAddress(2), true, true, List.of(Cidr.parse("10.0.0.2/24")));
+    var a = report("a", "10.0.0.1", "10.0.0.1/24");
+    var b =
+        new SpeakerReport(
+                "b",
+                new MemberId("10.0.0.2:1#1"),
+                List.of(wifi.bypassedIn(Set.of(IpFamily.IPV4)), cable),
+                false)
+            .withNodeRules(a.nodeRules());
+    var candidates =
+        List.of(
+            new Candidate("a", LinkSelection.ALL),
+            new Candidate("b", LinkSelection.of(List.of("usb0"))));
+    var planned = new Assignment(IpAddress.parse("10.0.0.9"), new TreeSet<>(), candidates, 1);
+    var plan = Plan.of(new PlanVersion(1, 1), List.of(planned), List.of());
+
+    assertThat(MovableAddresses.of(plan, a, List.of(a, b)).segments().values())
+        .flatMap(MovableAddresses.Segment::peers)
+        .map(Ring.Peer::nextHop)
+        .containsExactly(IpAddress.parse("10.0.0.2"));
+    assertThat(MovableAddresses.of(plan, b, List.of(a, b)).segments().keySet())
+        .map(path -> path.link())
+        .containsExactly("usb0");
   }
 }
