@@ -313,7 +313,7 @@ public final class ServiceExplainer {
 
   private Optional<String> drawback(Node node) {
     Set<String> ready = endpoints().readyNodes();
-    if (node.isExcluded() && !pass.placementSettings().ignoreExcludeLabel()) {
+    if (node.isExcluded(pass.placementSettings().ignoreExcludeLabel())) {
       return Optional.of(Refusal.EXCLUDED.toString());
     } else if (node.isRetiring()) {
       return Optional.of("it has the label " + Node.RETIRING_LABEL);

@@ -61,7 +61,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "0:the node announces nothing, or the drain is undone",
-      "1:the node still announces something, or the label has no effect",
+      "1:the node still announces something",
       ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -116,12 +116,6 @@ public final class DrainCommand extends ClusterSubcommand {
       return SUCCESS;
     }
     Speakers before = client.speakers();
-    if (before.settings().ignoreExcludeLabel()) {
-      printLine(
-          "The label that drain sets has no effect in this cluster: herald.services.ignore-exclude-label is set."
-              + " Cordon the node and delete its speaker's pod instead: the speaker then hands its addresses over.");
-      return PROBLEMS;
-    }
     Map<IpAddress, Situation> without = client.allocator(before, progress::note).placement(node);
     Map<String, String> unmovable = unmovableAddresses(without);
     List<Move> moves = Rebalancer.movesOffNode(node, before.plan(), targets(without, nodes));

@@ -35,6 +35,7 @@ class DrainLabelledNodesTest {
   private FakeCluster cluster;
   private Commands commands;
   private volatile String owner = "n1";
+  private volatile boolean ignoresLabel;
 
   @BeforeEach
   void start() throws IOException {
@@ -86,13 +87,18 @@ class DrainLabelledNodesTest {
         metadata("services/web", "annotations")
             .getOrDefault(ServiceAnnotation.PREFERRED_NODE.key(), owner);
     return """
-        {"announced": [%s],
+        {"announced": [%s], "settings": {"ignoreExcludeLabel": %s},
          "plan": {"version": {"term": 1, "sequence": 1}, "assignments": [
            {"address": "10.0.0.7", "services": ["shop/web"], "epoch": 1, "candidates": [{"node": "%s"}]}]},
          "speakers": [{"node": "%s", "lane": "%s:7946#1", "interfaces": [
            {"name": "eth0", "carrier": true, "arp": true, "subnets": ["10.0.0.1/16"]}]}]}
         """
-        .formatted(node.equals(owner) ? "{\"address\": \"10.0.0.7\"}" : "", owner, node, node);
+        .formatted(
+            node.equals(owner) ? "{\"address\": \"10.0.0.7\"}" : "",
+            ignoresLabel,
+            owner,
+            node,
+            node);
   }
 
   private int drain(String node, String option) throws IOException {
@@ -192,5 +198,13 @@ class DrainLabelledNodesTest {
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(2));
     assertThat(status).as(commands.out() + commands.err()).isEqualTo(1);
     assertThat(commands.out()).contains("n1 still announces 1 address");
+  }
+
+  @Test
+  void labelIsIgnored_nodeIsMarkedAsDrained() throws IOException {
+    ignoresLabel = true;
+
+    assertThat(drain("n2")).as(commands.out() + commands.err()).isZero();
+    assertThat(metadata("nodes/n2", "annotations")).containsKey(Node.DRAINED_ANNOTATION);
   }
 }

@@ -208,6 +208,14 @@ public record Node(
   }
 
   /**
+   * Returns whether the node should announce nothing. If the label is ignored, it still counts on a
+   * node that {@code herald drain} has drained, because the operator has asked for that.
+   */
+  public boolean isExcluded(boolean ignoreLabel) {
+    return isExcluded() && (!ignoreLabel || (drained && !isRetiring()));
+  }
+
+  /**
    * Returns whether this value of {@link #EXCLUDE_LABEL} excludes a node. Every value does, except
    * those that Kubernetes reads as the boolean false.
    */

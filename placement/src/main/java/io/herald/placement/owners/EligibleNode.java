@@ -71,7 +71,7 @@ record EligibleNode(
      * its speaker still runs, and such a node counts as leaving.
      */
     static Availability of(@Nullable Node node, boolean speakerLeaves, boolean ignoreExcludeLabel) {
-      boolean excluded = node != null && node.isExcluded() && !ignoreExcludeLabel;
+      boolean excluded = node != null && node.isExcluded(ignoreExcludeLabel);
       if (speakerLeaves || node == null || node.leaving()) {
         return excluded ? LEAVING_AND_EXCLUDED : LEAVING;
       }

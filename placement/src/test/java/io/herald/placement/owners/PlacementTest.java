@@ -8,6 +8,7 @@ import io.herald.model.api.Event;
 import io.herald.model.config.PendingConfiguration;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.PlanVersion;
@@ -592,5 +593,35 @@ class PlacementTest {
     }
 
     assertThat(site.place().explanation(VIP)).isEqualTo("b took over from a, " + reason);
+  }
+
+  @Test
+  void excludeLabelIgnored_drainedNode_losesItsAddresses_butNotWhileItRetires() {
+    Site site = Site.with("a", "b").label("a", Node.EXCLUDE_LABEL).services(10);
+    site.settings = new PlacementSettings(true, false, 6, "n1");
+    Node labelled = site.place().nodes.get("a");
+
+    site.nodes.put("a", labelled.withDrained(true).withLabel(Node.RETIRING_LABEL));
+    assertThat(site.place().load()).containsEntry("a", 5L);
+    site.nodes.put("a", labelled.withDrained(true));
+    assertThat(site.place().load()).isEqualTo(Map.of("b", 10L));
+  }
+
+  @Test
+  void twoCardsInOneSubnet_addressFollowsTheKernelsRoute_withoutChangingItsOwnerOrEpoch() {
+    var wifi = Site.link("wlan0", 2, "192.168.1.8/24");
+    var cable = Site.link("usb0", 3, "192.168.1.9/24");
+    Site site =
+        Site.with().node("a", Map.of(), wifi, cable).service(service("s"), VIP).place().node("b");
+    long epoch = site.assignment(VIP).epoch();
+    assertThat(site.links(VIP, "a")).as("a speaker of an earlier release").isEqualTo("wlan0");
+
+    site.speaker(
+            "a", wifi.bypassedIn(Set.of(IpFamily.IPV4)), cable.bypassedIn(Set.of(IpFamily.IPV6)))
+        .place();
+
+    assertThat(site.links(VIP, "a")).isEqualTo("usb0");
+    assertThat(site.owner(VIP)).isEqualTo("a");
+    assertThat(site.assignment(VIP).epoch()).isEqualTo(epoch);
   }
 }
