@@ -22,8 +22,12 @@ final class MoveExplanations {
   private final PlacementInput input;
   private final MoveGate gate;
   private final NodeHealth health;
+  private final SiblingAddresses siblings;
+  private final UnreachedLinks unreached;
 
-  MoveExplanations(PlacementInput input, MoveGate gate) {
+  MoveExplanations(PlacementInput input, MoveGate gate, SiblingAddresses siblings) {
+    this.siblings = siblings;
+    unreached = new UnreachedLinks(input.speakers());
     this.input = input;
     this.gate = gate;
     health = new NodeHealth(input.snapshot().nodes());
@@ -119,6 +123,41 @@ final class MoveExplanations {
       }
     }
     return "stays on " + owner;
+  }
+
+  /** Explains why the address is not on the node that {@code herald.io/preferred-node} names. */
+  Optional<String> ignoredPreference(EvaluatedAddress address, String owner) {
+    List<String> named =
+        address.users().stream()
+            .filter(user -> siblings.isFirst(address.address(), user.service().key()))
+            .flatMap(user -> Annotations.preferredNode(user.service()).stream())
+            .toList();
+    return named.stream()
+        .findFirst()
+        .filter(node -> !named.contains(owner) && !address.isUnready())
+        .map(
+            node ->
+                "%s names %s, %s"
+                    .formatted(
+                        ServiceAnnotation.PREFERRED_NODE.key(), node, whyNotUsed(address, node)));
+  }
+
+  private String whyNotUsed(EvaluatedAddress address, String node) {
+    if (!gate.isReachable(node)) {
+      return input.snapshot().nodes().containsKey(node)
+          ? "whose speaker is missing or unreachable"
+          : "which is not a node of this cluster";
+    }
+    Optional<EligibleNode> eligible = address.eligibleNodes().find(node);
+    if (eligible.isEmpty()) {
+      return health
+          .failure(node, address.address().family())
+          .map(failure -> "which " + failure.describe())
+          .orElse("which may not announce it");
+    }
+    return unreached.isUnreached(node, eligible.get().links(), false)
+        ? "which the other nodes have never reached at its MAC address, as behind a Wi-Fi extender or a firewall"
+        : address.eligibleNodes().whyOutranked(node, true);
   }
 
   /** Explains why an address is on its owner although that node is cordoned. */

@@ -85,7 +85,7 @@ final class Ownership {
     nodes = input.snapshot().nodes();
     siblings = new SiblingAddresses(input.addressesByService());
     gate = new MoveGate(input);
-    explanations = new MoveExplanations(input, gate);
+    explanations = new MoveExplanations(input, gate, siblings);
     proposals = new MoveProposals(input, gate, explanations, siblings);
     for (Claim claim : input.claims()) {
       claims.computeIfAbsent(claim.address(), unused -> new ArrayList<>()).add(claim);
@@ -208,8 +208,20 @@ final class Ownership {
     Optional<EligibleNode> owner = choice.map(Choice::owner);
     String reason = choice.map(this::report).orElse("nobody");
     String remark = address.reason().message().isEmpty() ? "" : ": " + address.reason().message();
+    String preference =
+        choice
+            .filter(
+                chosen ->
+                    chosen.decided().verdict().accepted().isEmpty() && !chosen.decided().claimed())
+            .flatMap(chosen -> explanations.ignoredPreference(address, chosen.owner().node()))
+            .map("; "::concat)
+            .orElse("");
     return new PlacedAddress(
-        address, owner, epoch(address.address(), owner, before), reason + remark, before);
+        address,
+        owner,
+        epoch(address.address(), owner, before),
+        reason + remark + preference,
+        before);
   }
 
   /** Records the events for the gate's verdict, and returns its explanation. */

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.net.IpAddress;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SilentPath;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Node c has the subnet of a and b, but their forwarding probes have never been answered through
@@ -84,5 +88,21 @@ class UnreachedNodeTest {
     reportThatNobodyReaches("c", "a", "b");
 
     assertThat(site.unreachableSpeaker("b").services(6).place().load()).containsKey("c");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "c, which the other nodes have never reached at its MAC address",
+    "d, which is not a node of this cluster",
+    "e, whose speaker is missing or unreachable",
+    "f, which is excluded"
+  })
+  void preferredNodeIsNotUsed_theExplanationSaysWhy(String node, String why) {
+    reportThatNobodyReaches("c", "a", "b");
+    site.node("e").dies("e").node("f").label("f", Node.EXCLUDE_LABEL);
+    site.service(service("web").annotation(ServiceAnnotation.PREFERRED_NODE.key(), node), ADDRESS);
+
+    assertThat(site.place().place().explanation(ADDRESS))
+        .contains("; herald.io/preferred-node names " + node + ", " + why);
   }
 }
