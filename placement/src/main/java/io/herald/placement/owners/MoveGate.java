@@ -120,9 +120,17 @@ final class MoveGate {
                   case ANY -> false;
                   case UNAVOIDABLE -> effect.kind() == Kind.TCP && !side(owner).rings().isEmpty();
                   case KEEPS_CONNECTIONS -> effect.kind() == Kind.TCP || effect.kind() == Kind.SCTP;
+                  case UDP_FLOWS ->
+                      effect.kind() != Kind.UDP
+                          || !continuesUdp(owner)
+                          || !continuesUdp(target.node());
                   case NONE -> true;
                 })
         .toList();
+  }
+
+  private boolean continuesUdp(String node) {
+    return side(node).dataPlane().guarantees(DataPlane.Feature.UDP_CONTINUATION);
   }
 
   /**

@@ -29,6 +29,11 @@ enum MoveReason {
   ALL_PODS_ELSEWHERE(Harm.NONE),
   /** The owner is cordoned, or has the label {@code herald.io/retiring}. */
   CORDON(Harm.NONE),
+  /**
+   * The owner is cordoned and has none of the address's pods, as after {@code kubectl drain}. It
+   * will probably go down, which would disturb the UDP flows more than a move does.
+   */
+  EMPTIED(Harm.UDP_FLOWS),
   /** The owner got too many addresses in a cold start, because its speaker started early. */
   BALANCE(Harm.NONE);
 
@@ -46,6 +51,9 @@ enum MoveReason {
      * flows and clients with session affinity may notice it.
      */
     KEEPS_CONNECTIONS,
+
+    /** UDP flows may reach another pod, but must not stop. No other client may notice the move. */
+    UDP_FLOWS,
     NONE
   }
 

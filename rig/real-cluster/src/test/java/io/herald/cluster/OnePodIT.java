@@ -485,13 +485,18 @@ class OnePodIT extends TrafficFixture {
 
   private void replacePod(String strategy, Node node) {
     var others = workload.nodeNames().stream().filter(name -> !name.equals(node.name())).toList();
-    herald.kubectl("cordon " + String.join(" ", others));
-    var patch = "spec: {strategy: {type: %s}, template: {metadata: {labels: {round: %1$s}}}}";
-    cluster
-        .kubectl("patch", "deployment/one-pod", "-p", patch.formatted(strategy))
-        .orThrow("replacing the pod");
-    herald.kubectl("rollout status deployment/one-pod --timeout=120s");
-    herald.kubectl("uncordon " + String.join(" ", others));
+    // A taint steers the pod, because a cordon would move an address with a UDP port too.
+    String taint = "taint nodes %s test=one-pod:NoSchedule".formatted(String.join(" ", others));
+    herald.kubectl(taint);
+    try {
+      var patch = "spec: {strategy: {type: %s}, template: {metadata: {labels: {round: %1$s}}}}";
+      cluster
+          .kubectl("patch", "deployment/one-pod", "-p", patch.formatted(strategy))
+          .orThrow("replacing the pod");
+      herald.kubectl("rollout status deployment/one-pod --timeout=120s");
+    } finally {
+      herald.kubectl(taint + "-");
+    }
   }
 
   private void patchDeployment(String fields) {

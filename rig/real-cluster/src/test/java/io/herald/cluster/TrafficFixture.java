@@ -217,7 +217,7 @@ abstract class TrafficFixture {
         .collect(Collectors.toSet());
   }
 
-  /** A cordon moves an ordinary address only if its Services have no UDP port. */
+  /** A cordon moves an ordinary address with a UDP port only from a node without its pods. */
   void removeUdpPorts() {
     herald.kubectl(
         "patch service local cluster --type=json -p [{\"op\":\"remove\",\"path\":\"/spec/ports/4\"}]");

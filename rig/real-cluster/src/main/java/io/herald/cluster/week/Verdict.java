@@ -45,6 +45,8 @@ public enum Verdict {
    * an address at once if that cuts no TCP connection.
    */
   REROUTED_ON_SUSPICION,
+  /** An exception: a UDP flow was rerouted, because its node was cordoned and had no pod. */
+  REROUTED_BY_CORDON,
 
   /** A violation: the client broke, and its twin went on. */
   CUT,
@@ -170,6 +172,13 @@ public enum Verdict {
     }
     if (visit.port().policy() == Policy.Local && entryHadNoPod(visit, seen)) {
       return Optional.of(LAST_LOCAL_POD_LOST);
+    }
+    if (visit.kind() == Kind.FLOW
+        && visit.ending() == Ending.REROUTED
+        && during(visit, seen, Type.CORDONED)
+            .anyMatch(event -> event.subject().equals(visit.entry()))
+        && entryHadNoPod(visit, seen)) {
+      return Optional.of(REROUTED_BY_CORDON);
     }
     return Optional.of(REROUTED_ON_SUSPICION).filter(any -> followsASuspicion(visit, seen));
   }

@@ -161,7 +161,7 @@ public final class Week {
       case STALLED_CLIENT -> pods.stalledClients(subject(action));
       case CORDON -> {
         kubectl("cordon " + action.subject());
-        Sleep.during(CORDONED);
+        events.add(Event.during(Type.CORDONED, action.subject(), () -> Sleep.during(CORDONED)));
         kubectl("uncordon " + action.subject());
       }
       case ADD_NODE -> {

@@ -130,6 +130,21 @@ class VerdictTest {
     assertThat(Verdict.of(visit, seen(rules, endpoints, null))).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "FLOW,    b, CORDONED a 49 64, REROUTED_BY_CORDON",
+    "FLOW,    a, CORDONED a 49 64, CUT",
+    "FLOW,    b, CORDONED b 49 64, CUT",
+    "SESSION, b, CORDONED a 49 64, CUT"
+  })
+  void cordon_excusesOnlyTheFlowsOfANodeWithoutAPod(
+      Kind kind, String podsNode, String event, Verdict expected) {
+    var endpoints = List.of(new Endpoint("web", "own", podsNode, time(0), Observation.NEVER));
+    var visit = visit(PORT, kind, 10, Ending.REROUTED, Ending.FINISHED);
+
+    assertThat(Verdict.of(visit, seen(true, endpoints, event))).isEqualTo(expected);
+  }
+
   /** The client's pod has vanished, and its twin hangs. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(

@@ -52,6 +52,8 @@ final class Clients {
      * flows and session affinity.
      */
     SUSPICION,
+    /** The node is cordoned and has no pod of the Service, and the move has disturbed UDP flows. */
+    EMPTIED,
     /** The node's proxy has been down for a minute. */
     DEAD_PROXY,
     /**

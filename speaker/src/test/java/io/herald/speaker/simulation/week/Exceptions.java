@@ -38,6 +38,7 @@ final class Exceptions {
   private final long[] lackedSpeaker = never();
   private final long[] suspected = never();
   private final long[] proxyDead = never();
+  private final long[] emptied = never();
 
   /** Whether all pods were lost with their nodes, and no replacement pod has ended yet. */
   private boolean podsLost;
@@ -61,6 +62,11 @@ final class Exceptions {
       record(lackedSpeaker, host, !host.speakerRuns || host.presence != Host.Presence.REACHABLE);
       record(suspected, host, host.cutOff || host.proxyDown);
       record(proxyDead, host, host.proxyDown && cluster.now - host.proxyStoppedAt >= DEAD_PROXY);
+      record(
+          emptied,
+          host,
+          host.cordoned
+              && service.slice(true).stream().noneMatch(endpoint -> endpoint.pod().host == host));
       record(preferred, host, service.preferredNode.orElse(null) == host);
     }
     boolean allLost = !service.slice(true).isEmpty();
@@ -117,6 +123,11 @@ final class Exceptions {
     if (open.traffic() != Traffic.TCP
         && suspected[from.host().index] > cluster.now - cluster.reactionTime()) {
       return Optional.of(Outcome.SUSPICION);
+    }
+
+    if (open.traffic() == Traffic.UDP
+        && emptied[from.host().index] > cluster.now - cluster.reactionTime()) {
+      return Optional.of(Outcome.EMPTIED);
     }
 
     long age = cluster.now - open.since();

@@ -39,6 +39,7 @@ class OrdinaryWeekTest {
               Outcome.OPERATOR_ASKED,
               Outcome.LAST_LOCAL_POD,
               Outcome.SUSPICION,
+              Outcome.EMPTIED,
               Outcome.DEAD_PROXY);
     }
   }
