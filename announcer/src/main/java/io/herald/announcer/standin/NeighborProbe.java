@@ -218,6 +218,11 @@ final class NeighborProbe {
     return everAnswered;
   }
 
+  /** Returns whether the path leads through a common subnet, and has not fallen silent. */
+  boolean mayAnswer() {
+    return path.sharesSubnet() && !isSilent();
+  }
+
   boolean isSilent() {
     return missedReplies >= MAX_MISSED && !answered;
   }

@@ -97,7 +97,7 @@ final class ProbedNode {
   }
 
   boolean isPresumedUp(NeighborProbe probe) {
-    return target.presumedUp() && probe.path.sharesSubnet() && !probe.isSilent();
+    return target.presumedUp() && probe.mayAnswer();
   }
 
   /**

@@ -85,7 +85,7 @@ final class SelfTests {
   private static Optional<Setup> setup(ProbedNode node) {
     return node.probes.stream()
         .filter(probe -> !node.silent && probe.path.isArp())
-        .filter(probe -> probe.hasAnswered() || node.isPresumedUp(probe))
+        .filter(probe -> probe.hasAnswered() || probe.mayAnswer())
         .sorted(Comparator.comparing(probe -> !probe.hasEverAnswered()))
         .flatMap(probe -> setup(node.target, probe).stream())
         .findFirst();
