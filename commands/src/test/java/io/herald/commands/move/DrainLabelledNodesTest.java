@@ -87,7 +87,7 @@ class DrainLabelledNodesTest {
         metadata("services/web", "annotations")
             .getOrDefault(ServiceAnnotation.PREFERRED_NODE.key(), owner);
     return """
-        {"announced": [%s], "settings": {"ignoreExcludeLabel": %s},
+        {"announced": [%s], "speaker": {"ignoreExcludeLabel": %s},
          "plan": {"version": {"term": 1, "sequence": 1}, "assignments": [
            {"address": "10.0.0.7", "services": ["shop/web"], "epoch": 1, "candidates": [{"node": "%s"}]}]},
          "speakers": [{"node": "%s", "lane": "%s:7946#1", "interfaces": [
