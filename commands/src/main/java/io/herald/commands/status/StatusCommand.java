@@ -73,9 +73,8 @@ public final class StatusCommand extends ClusterSubcommand {
     }
     update.or(() -> rebalanceHint(client, progress, speakers)).ifPresent(notes::add);
     List<Map<String, Object>> nodes =
-        speakers.expected().stream()
-            .map(view -> node(view, speakers, statuses.status(view), problems))
-            .toList();
+        (output.isTable() ? speakers.expected() : speakers.all())
+            .stream().map(view -> node(view, speakers, statuses.status(view), problems)).toList();
     List<Map<String, Object>> pools =
         speakers.allocation().pools().stream().map(StatusCommand::pool).toList();
     List<Map<String, Object>> retiring =
@@ -107,6 +106,8 @@ public final class StatusCommand extends ClusterSubcommand {
               speakers.plan().assignments().size(),
               "nodes",
               nodes,
+              "nodesWithoutPod",
+              nodesWithoutPod(speakers),
               "pools",
               pools,
               "leases",
@@ -133,6 +134,14 @@ public final class StatusCommand extends ClusterSubcommand {
       output.print(out(), apiRecords.addTo(document));
     }
     return strictOption.exitStatus(problems, Problem.Severity.DEGRADED);
+  }
+
+  /** Returns the nodes that have a row in the table, but no entry in the field {@code nodes}. */
+  private static List<String> nodesWithoutPod(Speakers speakers) {
+    return speakers.expected().stream()
+        .map(SpeakerView::node)
+        .filter(node -> speakers.on(node).isEmpty())
+        .toList();
   }
 
   private static List<String> cordonNotes(Speakers speakers) {
