@@ -276,7 +276,7 @@ class NodeChecksTest {
       textBlock =
           """
           true  | TCP | true  | may probe its pods .* at any time, because it has the annotation
-          maybe | TCP | true  | only while its clients get no answer .* set the annotation herald.io/probe: "false"
+          maybe | TCP | true  | only for this command, and while its clients get no answer .* set the annotation herald.io/probe: "false"
           false | TCP | false | does not probe its pods, because it has the annotation
           true  | UDP | false | does not probe its pods, because it has no TCP port
           never | TCP | true  | default/web: the annotation herald.io/probe has no effect.*\\s+Fix: write "true" or "false"
@@ -298,6 +298,36 @@ class NodeChecksTest {
     assertThat(out).containsPattern(expected);
     herald("explain", "default/web", "-o", "json");
     assertThat(out).contains("\"probed\": " + probed);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          NONE           | ACCEPTED | ACCEPTED | 0 | is announced at 192.168.1.210 by n1\\sTested .* port 80 accepts connections .so does node port 30080
+          NONE           | ACCEPTED | SILENT   | 0 | is announced .*\\s.*but node port 30080 stays silent
+          NONE           | SILENT   | SILENT   | 1 | does not answer at 192.168.1.210, which n1 announces: .* forward chain of the firewall on n1
+          NONE           | SILENT   | ACCEPTED | 1 | does not answer .* the pods work, so check on n1 that kube-proxy
+          NONE           | REFUSED  | REFUSED  | 1 | refuses connections .* set targetPort
+          PROBES_DROPPED | SILENT   | SILENT   | 0 | is announced .*\\sWhether 192.168.1.210 answers is unknown: the test got no answer through n1
+          FROM_LATER     | SILENT   | SILENT   | 0 | is announced .*\\s.* unknown: no other speaker has run the test
+          """)
+  void explain_beginsWithTheResultOfItsTest(
+      String obstacle, String result, String atNodePort, int status, String start)
+      throws IOException {
+    String test =
+        """
+        "test": {"obstacle": "%s", "node": "n1", "ports": [
+          {"port": 80, "result": "%s", "nodePort": 30080, "nodePortResult": "%s"}]}
+        """;
+    says("n1", ANNOUNCES);
+    says("n2", ALLOCATES, PLAN.formatted("n1"), test.formatted(obstacle, result, atNodePort));
+
+    assertThat(herald("explain", "default/web")).as(out).isEqualTo(status);
+    assertThat(out).containsPattern("^default/web " + start);
+    assertThat(herald("explain", "default/web", "-o", "json")).isEqualTo(status);
+    assertThat(Tree.parse(out).objects("tests").get(0).text("address")).isEqualTo("192.168.1.210");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.herald.health;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -7,10 +8,12 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
+import io.herald.health.forwarding.ServiceTester;
 import io.herald.health.forwarding.Topology;
 import io.herald.health.liveness.ForwardingResult;
 import io.herald.health.probe.KubeProxyHealth.Answers;
 import io.herald.health.probe.ServiceClient;
+import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
@@ -19,6 +22,8 @@ import io.herald.model.problem.Problem;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.snapshot.TestedService;
+import io.herald.model.state.ServiceTestAnswer;
 import io.herald.model.state.StateDocument.PodProbe;
 import io.herald.runtime.Boot;
 import java.time.Duration;
@@ -53,6 +58,11 @@ public final class NodeChecks {
   /** Delivers the latest report that each speaker has published about itself, by node name. */
   public record ReportsChanged(Map<String, SpeakerReport> reports) implements Command {}
 
+  /** Asks for a test of one address of a Service through its owner. */
+  public record TestService(
+      TestedService service, IpAddress address, ActorRef<ServiceTestAnswer> replyTo)
+      implements Command {}
+
   private record NodesChanged(NodeView nodes) implements Command {}
 
   private record KubeProxyChecked(Answers answers) implements Command {}
@@ -61,6 +71,7 @@ public final class NodeChecks {
 
   private enum Timer implements Command {
     TICK,
+    TEST_TICK,
     CHECK_KUBE_PROXY
   }
 
@@ -97,6 +108,7 @@ public final class NodeChecks {
   private final NodeEvidence.Receiver health;
   private final Listener listener;
   private final ForwardingCheck check;
+  private final ServiceTester tester;
 
   /**
    * The replies to forwarding probes that the packet capture threads have received. The actor reads
@@ -136,6 +148,7 @@ public final class NodeChecks {
             proofTime,
             ThreadLocalRandom.current().nextInt(),
             System.nanoTime());
+    tester = new ServiceTester(wire::send, wire::cancel, ThreadLocalRandom.current().nextInt());
     wire.onReply(replies::add);
     NodeFeed.of(context.getSystem())
         .subscribe(context.messageAdapter(NodeView.class, NodesChanged::new));
@@ -192,6 +205,8 @@ public final class NodeChecks {
         .onMessage(Connected.class, this::onConnected)
         .onMessage(KubeProxyChecked.class, this::onKubeProxyChecked)
         .onMessageEquals(Timer.CHECK_KUBE_PROXY, this::checkKubeProxy)
+        .onMessage(TestService.class, this::onTestService)
+        .onMessageEquals(Timer.TEST_TICK, this::onTestTick)
         .onMessageEquals(Timer.TICK, this::onTick)
         .build();
   }
@@ -228,11 +243,32 @@ public final class NodeChecks {
     }
   }
 
-  private Behavior<Command> onTick() {
-    long now = System.nanoTime();
+  private Behavior<Command> onTestService(TestService test) {
+    tester.start(topology, test.service(), test.address(), test.replyTo()::tell);
+    if (!timers.isTimerActive(Timer.TEST_TICK)) {
+      timers.startTimerWithFixedDelay(Timer.TEST_TICK, ServiceTester.TICK);
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onTestTick() {
+    readReplies();
+    if (!tester.tick()) {
+      timers.cancel(Timer.TEST_TICK);
+    }
+    return Behaviors.same();
+  }
+
+  private void readReplies() {
     for (ProbeWire.Reply reply = replies.poll(); reply != null; reply = replies.poll()) {
       check.replied(reply);
+      tester.replied(reply);
     }
+  }
+
+  private Behavior<Command> onTick() {
+    long now = System.nanoTime();
+    readReplies();
     check.clientsSampled(failingPorts.get());
     tickEvery(check.tick(now));
     listener.podsProbed(check.podProbes());

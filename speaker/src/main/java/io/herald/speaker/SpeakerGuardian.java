@@ -7,6 +7,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import io.herald.actors.protocol.AllocatorCommand;
@@ -31,6 +32,7 @@ import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.probe.KubeProxyHealth;
 import io.herald.health.probe.KubeletClient;
 import io.herald.kubernetes.CiliumConfig;
+import io.herald.kubernetes.ServiceLookup;
 import io.herald.kubernetes.endpoints.ApiPodWithdrawal;
 import io.herald.model.api.EventReason;
 import io.herald.model.api.PodWithdrawal;
@@ -53,6 +55,7 @@ import io.herald.speaker.adapters.ReplicaRelay;
 import io.herald.speaker.adapters.WireRelay;
 import io.herald.speaker.allocation.AllocatorWiring;
 import io.herald.speaker.events.NodeEvents;
+import io.herald.speaker.http.ServiceTests;
 import io.herald.speaker.http.StateSections;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.shutdown.NodeCleanup;
@@ -61,6 +64,7 @@ import io.herald.speaker.startup.EssentialChildren;
 import io.herald.speaker.startup.ReplicaStartup;
 import io.herald.speaker.startup.StandbyReadiness;
 import io.herald.speaker.startup.TakeoverGate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -102,6 +106,9 @@ public final class SpeakerGuardian {
    */
   private static final DispatcherSelector OWN_THREAD =
       DispatcherSelector.fromConfig("akka.actor.herald-pinned-dispatcher");
+
+  /** How long a request for the test of a Service waits for the actor that runs it. */
+  private static final Duration TEST_TIMEOUT = Duration.ofSeconds(5);
 
   private final ActorContext<Command> context;
   private final ActorSystem<?> system;
@@ -233,26 +240,46 @@ public final class SpeakerGuardian {
     var results = new CheckRelay(ownReport);
     StateSections.registerPodProbes(speaker.state(), results::podProbes);
     speaker.state().problems("node checks", results::problems);
-    return children.spawn(
-        NodeChecks.create(
-            node,
-            components.wire().orElseThrow().probeWire(),
-            KubeProxyHealth.onNode(
-                    components.heartbeat().local().getAddress(),
-                    settings.nodeRules().assumeKubeProxy(),
-                    ciliumMode())
-                ::check,
-            () ->
-                components.nodeRules().map(rules -> rules.silentPods().answers()).orElse(List.of()),
-            () ->
-                components
-                    .nodeRules()
-                    .map(rules -> rules.silentPods().failingPorts())
-                    .orElse(List.of()),
-            settings.liveness().takeover().proof(),
-            evidence,
-            results),
-        "node-checks");
+    var checks =
+        children.spawn(
+            NodeChecks.create(
+                node,
+                components.wire().orElseThrow().probeWire(),
+                KubeProxyHealth.onNode(
+                        components.heartbeat().local().getAddress(),
+                        settings.nodeRules().assumeKubeProxy(),
+                        ciliumMode())
+                    ::check,
+                () ->
+                    components
+                        .nodeRules()
+                        .map(rules -> rules.silentPods().answers())
+                        .orElse(List.of()),
+                () ->
+                    components
+                        .nodeRules()
+                        .map(rules -> rules.silentPods().failingPorts())
+                        .orElse(List.of()),
+                settings.liveness().takeover().proof(),
+                evidence,
+                results),
+            "node-checks");
+    if (settings.kubernetes().enabled()) {
+      speaker.state().serviceTests(serviceTests(checks));
+    }
+    return checks;
+  }
+
+  private ServiceTests serviceTests(ActorRef<NodeChecks.Command> checks) {
+    return new ServiceTests(
+        components.clusterState::plan,
+        new ServiceLookup(AllocatorWiring.kubernetesSettings(settings))::read,
+        (service, address) ->
+            AskPattern.ask(
+                checks,
+                replyTo -> new NodeChecks.TestService(service, address, replyTo),
+                TEST_TIMEOUT,
+                system.scheduler()));
   }
 
   private Supplier<CiliumReport.Mode> ciliumMode() {

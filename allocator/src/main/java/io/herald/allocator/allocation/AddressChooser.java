@@ -142,18 +142,50 @@ final class AddressChooser {
           "create an IPAddressPool and an L2Advertisement in " + poolNamespace);
     }
     Cause cause = shortage(service, stack);
+    if (cause == Cause.POOL_NOT_FOR_SERVICE) {
+      return noPoolFor(service);
+    }
     String fix =
-        switch (cause) {
-          case POOL_NOT_FOR_SERVICE ->
-              "name a pool in the annotation "
-                  + POOL_ANNOTATION
-                  + ", or give a pool spec.autoAssign: true and a spec.serviceAllocation that allows this Service";
-          case WRONG_FAMILY ->
-              "add addresses to a pool that has autoAssign and allows this Service; none has addresses of every family in the Service's spec.ipFamilies";
-          default -> "add addresses to a pool that has autoAssign and allows this Service";
-        };
+        "add addresses to a pool that has autoAssign and allows this Service"
+            + (cause == Cause.WRONG_FAMILY
+                ? "; none has addresses of every family in the Service's spec.ipFamilies"
+                : "");
     return new Choice.None(
         cause, "no available IPs", fix + recordShortage(pools.automaticFor(service)));
+  }
+
+  /** Names the restriction that keeps a Service out of every pool with {@code autoAssign}. */
+  private Choice.None noPoolFor(Service service) {
+    List<AddressPool> forNamespace =
+        pools.all().stream().filter(pool -> pools.allowsNamespace(pool, service)).toList();
+    List<AddressPool> allowing =
+        forNamespace.stream().filter(pool -> pools.allows(pool, service)).toList();
+    String detail;
+    String fix;
+    if (forNamespace.isEmpty()) {
+      detail =
+          "no pool's spec.serviceAllocation allows the namespace "
+              + MetalLbFormat.quoted(service.key().namespace());
+      fix =
+          "add the namespace to spec.serviceAllocation.namespaces of a pool (%s), or create a pool for it"
+              .formatted(names(pools.all()));
+    } else if (allowing.isEmpty()) {
+      detail = "no pool's spec.serviceAllocation.serviceSelectors match this Service's labels";
+      fix =
+          "give the Service the labels that a pool selects (%s), or create a pool for it"
+              .formatted(names(forNamespace));
+    } else {
+      detail = "every pool that allows this Service has spec.autoAssign: false";
+      fix =
+          "name a pool (%s) in the annotation %s, or give it spec.autoAssign: true"
+              .formatted(names(allowing), POOL_ANNOTATION);
+    }
+    return new Choice.None(Cause.POOL_NOT_FOR_SERVICE, "no available IPs", detail, fix);
+  }
+
+  private static String names(List<AddressPool> named) {
+    return named.stream().limit(MAX_NAMED).map(AddressPool::name).collect(Collectors.joining(", "))
+        + (named.size() > MAX_NAMED ? " and others" : "");
   }
 
   /**

@@ -173,6 +173,10 @@ public final class PoolIndex {
     return pool.serviceAllocation().map(rule -> matches(rule, service)).orElse(true);
   }
 
+  boolean allowsNamespace(AddressPool pool, Service service) {
+    return pool.serviceAllocation().map(rule -> matchesNamespace(rule, service)).orElse(true);
+  }
+
   private boolean matches(ServiceAllocation rule, Service service) {
     return matchesNamespace(rule, service) && service.isSelectedBy(rule.serviceSelectors());
   }

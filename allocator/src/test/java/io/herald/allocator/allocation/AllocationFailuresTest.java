@@ -1,7 +1,10 @@
 package io.herald.allocator.allocation;
 
+import static io.herald.model.testing.Pools.forNamespaces;
+import static io.herald.model.testing.Pools.forServicesWith;
 import static io.herald.model.testing.Pools.manual;
 import static io.herald.model.testing.Pools.pool;
+import static io.herald.model.testing.Pools.reserved;
 import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,6 +50,33 @@ class AllocationFailuresTest {
     assertThat(
             Request.field(service("s").loadBalancerIp(address).annotation(annotation, "x").build()))
         .isEqualTo(field);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          namespace | allows the namespace "default" | spec.serviceAllocation.namespaces of a pool (p)
+          labels    | match this Service's labels    | the labels that a pool selects (p)
+          manual    | has spec.autoAssign: false     | name a pool (p)
+          """)
+  void noPoolAllowsTheService_theEventNamesTheRestriction(String kind, String detail, String fix) {
+    AddressPool pool = pool("p", "10.0.0.1/32");
+    Apiserver api =
+        Apiserver.with(
+            switch (kind) {
+              case "namespace" -> reserved(pool, forNamespaces(1, "shop"));
+              case "labels" -> reserved(pool, forServicesWith(1, "tier", "web"));
+              default -> manual(pool);
+            });
+
+    api.apply(service("s")).reconcile();
+
+    assertThat(api.events)
+        .singleElement()
+        .satisfies(event -> assertThat(event.message()).contains("no available IPs", detail));
+    assertThat(api.reasons.get(api.get("s").key()).fix()).contains(fix);
   }
 
   @Test

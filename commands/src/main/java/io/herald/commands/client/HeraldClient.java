@@ -512,6 +512,11 @@ public final class HeraldClient implements AutoCloseable {
     return new AllocatorClient(client, speakers, kubeconfig, namespace, note);
   }
 
+  /** Returns a client that has speakers test a Service. */
+  public TestClient tester(Speakers speakers) {
+    return new TestClient(client, scatterGather, speakers);
+  }
+
   @Override
   public void close() {
     threads.shutdownNow();

@@ -6,6 +6,8 @@ import io.herald.bootstrap.keys.TokenSecret;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceKey;
 import io.herald.view.SpeakerPod;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -124,6 +126,13 @@ final class SpeakerClient {
    */
   Tree decision(SpeakerPod pod, String query) throws AccessException {
     return Tree.parse(get(pod, "/herald/decision?" + query));
+  }
+
+  /** Has a speaker test one address of a Service through the address's owner. */
+  Tree test(SpeakerPod pod, ServiceKey key, IpAddress address) throws AccessException {
+    String query = "namespace=%s&service=%s&address=%s";
+    return Tree.parse(
+        get(pod, "/herald/test?" + query.formatted(key.namespace(), key.name(), address)));
   }
 
   /** Returns the metrics in the Prometheus text format. */

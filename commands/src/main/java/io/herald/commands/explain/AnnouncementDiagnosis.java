@@ -10,6 +10,7 @@ import io.herald.model.state.FailedNode;
 import io.herald.view.DepartingNodes;
 import io.herald.view.Speakers;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -164,10 +165,29 @@ final class AnnouncementDiagnosis {
   }
 
   private Diagnosis announced() {
-    StringBuilder message =
-        new StringBuilder(service.key() + " is announced at " + Diagnosis.join(service.ingress()));
+    StringBuilder message = new StringBuilder(service.key() + " is announced at " + places());
     absentOwners.forEach((node, standIns) -> message.append("; " + node + ": " + standIns));
     return new Diagnosis(Diagnosis.ANNOUNCED, message.toString(), "");
+  }
+
+  /** Returns the addresses with the nodes that announce them, such as "192.0.2.1 by n1". */
+  private String places() {
+    var announcers = speakers.announcers();
+    Map<Set<String>, List<IpAddress>> byNodes =
+        service.ingress().stream()
+            .collect(
+                Collectors.groupingBy(
+                    address -> announcers.getOrDefault(address.toString(), Set.of()),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    return byNodes.entrySet().stream()
+        .map(
+            place ->
+                Diagnosis.join(place.getValue())
+                    + (place.getKey().isEmpty()
+                        ? ""
+                        : " by " + String.join(" and ", place.getKey())))
+        .collect(Collectors.joining(", and at "));
   }
 
   /**

@@ -29,8 +29,10 @@ public final class ConnectionHints {
   /**
    * Lists the pods that a Service selects, and returns hints about why clients may be unable to
    * connect.
+   *
+   * @param accepting the TCP ports that have just accepted a connection, and so need no hint
    */
-  public static List<String> read(ClusterAccess cluster, Tree service) {
+  public static List<String> read(ClusterAccess cluster, Tree service, Set<Long> accepting) {
     Tree selector = service.at("spec", "selector");
     List<Tree> pods = List.of();
     if (!selector.fields().isEmpty()) {
@@ -48,16 +50,26 @@ public final class ConnectionHints {
         // need them.
       }
     }
-    return of(service, pods);
+    return of(service, pods, accepting);
   }
 
-  static List<String> of(Tree service, List<Tree> pods) {
+  static List<String> of(Tree service, List<Tree> pods, Set<Long> accepting) {
     List<String> hints = new ArrayList<>();
     List<Tree> ports = pods.isEmpty() ? List.of() : service.at("spec").objects("ports");
     Set<DeclaredPort> declared =
         pods.stream().flatMap(ConnectionHints::declared).collect(Collectors.toSet());
+    Set<DeclaredPort> probed =
+        pods.stream()
+            .flatMap(ConnectionHints::containers)
+            .flatMap(ConnectionHints::probed)
+            .collect(Collectors.toSet());
     for (int i = 0; i < ports.size(); i++) {
-      ofPort(ports.get(i), "spec.ports[" + i + "].targetPort", declared).ifPresent(hints::add);
+      Tree port = ports.get(i);
+      // A container's probe shows that its own port is open, and says nothing about the others.
+      if (!(protocol(port).equals(TCP) && accepting.contains(port.number("port")))
+          && !probed.contains(new DeclaredPort(protocol(port), target(port), ""))) {
+        ofPort(port, "spec.ports[" + i + "].targetPort", declared).ifPresent(hints::add);
+      }
     }
     Exposure exposure = StoredCluster.service(service.json()).exposure();
     if (exposure.restricted()) {
@@ -68,10 +80,7 @@ public final class ConnectionHints {
     return hints;
   }
 
-  /**
-   * A port that a container declares, or that one of its readiness, liveness or startup probes
-   * uses. The name may be empty.
-   */
+  /** A port of a container. The name may be empty. */
   private record DeclaredPort(String protocol, String number, String name) {
     boolean has(String numberOrName) {
       return numberOrName.equals(number) || numberOrName.equals(name);
@@ -79,7 +88,7 @@ public final class ConnectionHints {
   }
 
   private static Optional<String> ofPort(Tree port, String field, Set<DeclaredPort> all) {
-    String target = port.has("targetPort") ? port.text("targetPort") : port.text("port");
+    String target = target(port);
     List<DeclaredPort> declared =
         all.stream().filter(other -> other.protocol().equals(protocol(port))).toList();
     boolean onlyOtherProtocol =
@@ -113,18 +122,21 @@ public final class ConnectionHints {
                 field));
   }
 
-  private static Stream<DeclaredPort> declared(Tree pod) {
+  private static String target(Tree port) {
+    return port.has("targetPort") ? port.text("targetPort") : port.text("port");
+  }
+
+  private static Stream<Tree> containers(Tree pod) {
     return Stream.of("containers", "initContainers")
-        .flatMap(list -> pod.at("spec").objects(list).stream())
-        .flatMap(
-            container ->
-                Stream.concat(
-                    container.objects("ports").stream()
-                        .map(
-                            port ->
-                                new DeclaredPort(
-                                    protocol(port), port.text("containerPort"), port.text("name"))),
-                    probed(container)));
+        .flatMap(list -> pod.at("spec").objects(list).stream());
+  }
+
+  private static Stream<DeclaredPort> declared(Tree pod) {
+    return containers(pod)
+        .flatMap(container -> container.objects("ports").stream())
+        .map(
+            port ->
+                new DeclaredPort(protocol(port), port.text("containerPort"), port.text("name")));
   }
 
   private static Stream<DeclaredPort> probed(Tree container) {

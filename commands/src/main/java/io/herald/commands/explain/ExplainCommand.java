@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,13 +47,15 @@ import picocli.CommandLine.Parameters;
     description = {
       "Says whether a Service is announced, and where; if not, the reason and what to do.",
       "",
+      "It tests the Service's TCP ports through the node that announces it, and through that node's node ports.",
+      "",
       "It also lists the Service's addresses with their owners, standbys and last five moves, and all nodes, with"
           + " the reason if a node may not announce it. If the Service has no address, it lists all"
           + " pools with the reason why each cannot serve it."
     },
     exitCodeList = {
       "0:the Service is announced",
-      "1:the Service is not announced, none of its ports leads to a pod, or no Service has the address",
+      "1:the Service is not announced, fails the test, none of its ports leads to a pod, or no Service has the address",
       ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -122,8 +125,13 @@ public final class ExplainCommand extends ClusterSubcommand {
     Service written = StoredCluster.service(object.json());
     ServiceAnswer decision =
         client.allocator(speakers, progress::note).service(key, written.resourceVersion()::equals);
-    Diagnosis diagnosis = Diagnosis.of(written, decision, speakers);
+    Diagnosis announcement = Diagnosis.of(written, decision, speakers);
     Service found = decision.asAnnounced(written);
+    TestedAddresses tests =
+        announcement.isAnnounced()
+            ? TestedAddresses.run(found, client, speakers)
+            : TestedAddresses.NONE;
+    Diagnosis diagnosis = tests.failure().orElse(announcement);
     List<Map<String, Object>> addresses = new ArrayList<>();
     for (IpAddress address : found.ingress()) {
       addresses.add(address(address, found, client, speakers));
@@ -149,31 +157,34 @@ public final class ExplainCommand extends ClusterSubcommand {
     List<String> takeovers = TakeoverNotes.explain(found.ingress(), speakers);
     List<String> replies = ReturnPaths.explain(found, decision, speakers);
     List<String> hints =
-        decision.ours() ? ConnectionHints.read(client.cluster(), object) : List.of();
+        decision.ours()
+            ? ConnectionHints.read(client.cluster(), object, tests.accepting())
+            : List.of();
     ProbeStatus probes = ProbeStatus.of(written);
     ApiRecordsOutput apiRecords =
         diagnosis.isUnknown()
             ? ApiRecordsOutput.read(
-                client, progress, announcement -> announcement.service().equals(key.toString()))
+                client, progress, stored -> stored.service().equals(key.toString()))
             : ApiRecordsOutput.NONE;
     if (output.isTable()) {
       printLine(diagnosis.line());
+      tests.sentences().forEach(this::printLine);
       ProblemOutput.print(out(), decision.problems());
       hints.forEach(this::printLine);
       found
           .failure(ServiceCondition.SPREAD)
           .ifPresent(cause -> printLine("It is not spread: " + cause));
       decision.leftOut().forEach(cause -> printLine("A node is left out: " + cause));
-      NodeRulesNotes.explain(found, speakers).forEach(this::printLine);
-      replies.forEach(this::printLine);
-      takeovers.forEach(this::printLine);
-      if (served && !addresses.isEmpty()) {
-        printLine(probes.sentence());
-      }
       if (!speakers.statuses().isAllUnknown()) {
         List.of(pools, addresses, moves, leases, shares, nodes)
             .forEach(rows -> Output.section(out(), rows));
       }
+      List<String> probing =
+          served && !addresses.isEmpty() ? List.of(probes.sentence()) : List.of();
+      printNotes(
+          Stream.of(NodeRulesNotes.explain(found, speakers), replies, takeovers, probing)
+              .flatMap(List::stream)
+              .toList());
       apiRecords.print(out());
       externalIps.ifPresent(this::printLine);
     } else {
@@ -191,6 +202,8 @@ public final class ExplainCommand extends ClusterSubcommand {
                   diagnosis.fix(),
                   "problems",
                   decision.problems().stream().map(ProblemOutput::row).toList(),
+                  "tests",
+                  tests.rows(),
                   "hints",
                   hints,
                   "addresses",
@@ -222,6 +235,14 @@ public final class ExplainCommand extends ClusterSubcommand {
       return UNKNOWN;
     }
     return diagnosis.isAnnounced() && !decision.refusesConnections() ? SUCCESS : PROBLEMS;
+  }
+
+  /** Prints background information, which follows the tables so that it hides no finding. */
+  private void printNotes(List<String> notes) {
+    if (!notes.isEmpty()) {
+      printLine("");
+      notes.forEach(this::printLine);
+    }
   }
 
   private static Tree read(HeraldClient client, ServiceKey key) throws IOException {

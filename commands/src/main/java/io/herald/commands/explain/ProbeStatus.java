@@ -8,7 +8,7 @@ import io.herald.model.snapshot.Service;
  */
 enum ProbeStatus {
   ON_SUSPICION(
-      "Herald probes its pods with TCP SYNs only while its clients get no answer or a node seems broken. To prevent that, set the annotation herald.io/probe: \"false\"."),
+      "Herald probes its pods with TCP SYNs only for this command, and while its clients get no answer or a node seems broken. To prevent that, set the annotation herald.io/probe: \"false\"."),
   REQUESTED(
       "Herald may probe its pods with TCP SYNs at any time, because it has the annotation herald.io/probe: \"true\"."),
   SPREAD(

@@ -253,7 +253,8 @@ class DiagnosisTest {
             .speaker("n3", "\"announced\": [{\"address\": \"192.168.1.210\"}]");
 
     assertThat(scene.diagnosis().isAnnounced()).as(scene.diagnosis().line()).isTrue();
-    assertThat(scene.diagnosis().line()).isEqualTo("default/web is announced at 192.168.1.210");
+    assertThat(scene.diagnosis().line())
+        .isEqualTo("default/web is announced at 192.168.1.210 by n3");
   }
 
   /** Without a response no address is known, so none may be reported as nonexistent. */

@@ -221,7 +221,8 @@ class ServiceMistakesTest {
           ports: [{port: 80, targetPort: 8080}] | ports: [{containerPort: 80}]             | port 8080, but they declare only 80
           ports: [{port: 80, targetPort: http}] | ports: [{containerPort: 80, name: web}]  | spec.ports[0].targetPort
           ports: [{port: 80, targetPort: 8080}] | name: a                                  | which they do not declare
-          ports: [{port: 80}]                   | readinessProbe: {httpGet: {port: 3000}}  | declare only 3000
+          ports: [{port: 80}]                   | readinessProbe: {httpGet: {port: 3000}}  |
+          ports: [{port: 443, targetPort: 8443}] | ports: [{containerPort: 80}]            |
           ports: [{port: 80, targetPort: http}] | ports: [{containerPort: 81, name: http}] |
           ports: [{port: 80, targetPort: 8080}] | readinessProbe: {tcpSocket: {port: 8080}} |
           ports: [{port: 80, targetPort: 80}]   | name: a                                  |
@@ -234,7 +235,8 @@ class ServiceMistakesTest {
     var hints =
         ConnectionHints.of(
             tree("spec: {type: LoadBalancer, " + spec + "}"),
-            List.of(tree("spec: {containers: [{" + container + "}]}")));
+            List.of(tree("spec: {containers: [{" + container + "}]}")),
+            Set.of(443L));
 
     assertThat(hints).hasSize(expected == null ? 0 : 1).allMatch(hint -> hint.contains(expected));
   }

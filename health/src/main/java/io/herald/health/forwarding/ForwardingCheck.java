@@ -55,6 +55,7 @@ public final class ForwardingCheck {
   private final OwnVerdict verdict;
   private final FailureProof proof;
   private final UnansweredServices unanswered;
+  private final SilentServices silent;
   private Topology topology;
 
   /**
@@ -98,6 +99,7 @@ public final class ForwardingCheck {
     verdict = new OwnVerdict(topology, findings, clientAnswers);
     proof = new FailureProof(proofTime);
     unanswered = new UnansweredServices(topology, clientAnswers);
+    silent = new SilentServices(topology, clientAnswers);
   }
 
   /**
@@ -108,6 +110,7 @@ public final class ForwardingCheck {
   public void update(Topology next, long now) {
     topology = next.withDataPlane(dataPlane);
     unanswered.update(topology);
+    silent.update(topology);
     verdict.update(topology, now);
     conclude(now);
   }
@@ -202,6 +205,7 @@ public final class ForwardingCheck {
     boolean fast = prober.tick(topology, now);
     conclude(now);
     unanswered.recordClients();
+    silent.recordClients();
     return fast ? ForwardingProber.FAST_INTERVAL : NORMAL_TICK;
   }
 
@@ -254,6 +258,7 @@ public final class ForwardingCheck {
   public List<Problem> problems(long now) {
     List<Problem> problems =
         new ArrayList<>(unanswered.problems(verdict.servedElsewhere().keySet()));
+    problems.addAll(silent.problems(verdict.servedElsewhere().keySet()));
     if (verdict.isUndecided(now)) {
       problems.add(
           Problem.warning(

@@ -6,6 +6,8 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;
@@ -112,9 +114,53 @@ public record Topology(
 
   /** Returns whether the probed node reports that its clients get no answer at a route's port. */
   boolean failsClients(ProbeRoute route) {
-    return currentChecks(route.node())
+    return failingPorts(route.node(), route.address()).contains(route.port());
+  }
+
+  /** Returns the ports of an address at which a node reports that its clients get no answer. */
+  List<Integer> failingPorts(String node, IpAddress address) {
+    return currentChecks(node)
         .flatMap(checks -> checks.failingPorts().stream())
-        .anyMatch(port -> port.address().equals(route.address()) && port.port() == route.port());
+        .filter(port -> port.address().equals(address))
+        .map(ProbeTarget::port)
+        .toList();
+  }
+
+  /**
+   * Returns whether probes are known not to pass an interface of a node, whatever their Service. An
+   * unanswered probe then says nothing about the clients.
+   */
+  boolean dropsAllProbes(String node, String link) {
+    return filtersProbes(node, link)
+        || findings()
+            .filter(path -> path.node().equals(node) && path.link().equals(link))
+            .anyMatch(path -> !path.regression());
+  }
+
+  /**
+   * Returns the path from this node to the interface on which another node announces an address.
+   */
+  Optional<ProbePath> pathToOwner(IpAddress address) {
+    SpeakerReport own = reports.get(self);
+    return plan.assignment(address).flatMap(Assignment::owner).stream()
+        .filter(owner -> own != null && !owner.node().equals(self))
+        .flatMap(
+            owner ->
+                announcingLinks(owner, address)
+                    .flatMap(
+                        link ->
+                            ProbePath.between(own, owner.node(), link, address.family()).stream()))
+        .findFirst();
+  }
+
+  private Stream<Link> announcingLinks(Candidate owner, IpAddress address) {
+    List<Link> selected =
+        Stream.ofNullable(reports.get(owner.node()))
+            .flatMap(report -> report.links().stream())
+            .filter(link -> link.carrier() && owner.links().includes(link.name()))
+            .toList();
+    boolean anyOnLink = selected.stream().anyMatch(link -> link.isOnLink(address));
+    return selected.stream().filter(link -> !anyOnLink || link.isOnLink(address));
   }
 
   /**

@@ -371,6 +371,10 @@ final class SimulatedLan {
     return reports;
   }
 
+  Topology topology(String node) {
+    return speakers.get(node).topology;
+  }
+
   CheckReport.Result result(String node) {
     return reports.get(node).checks().result();
   }

@@ -196,7 +196,7 @@ class UnansweredServicesTest {
     SimulatedLan lan = cluster(3).services(CLUSTER, new ProbeTarget(IPV4, 443, Set.of()));
     lan.run(secondsOfAnswers).deniedPorts.add(80);
 
-    assertThat(lan.run(LONG).everReported).isEmpty();
+    assertThat(lan.run(LONG).everReported).noneMatch(Problem::isError);
     assertThat(lan.everMoved).isEmpty();
   }
 

@@ -42,6 +42,7 @@ public enum ProblemCode {
   POD_NETWORK_BROKEN("PodNetworkBroken"),
   PODS_ON_DEAD_NODES("PodsOnDeadNodes"),
   RESERVATION_WAITS("ReservationWaits"),
+  NO_ANSWER("NoAnswer"),
   NOT_FORWARDED("NotForwarded"),
   PREFIX_OUTDATED("PrefixOutdated"),
   PODS_REFUSED("PodsRefused"),

@@ -50,6 +50,7 @@ import java.util.function.Supplier;
  *   <li>{@code /herald/bgp}: the node's BGP sessions and routes
  *   <li>{@code /herald/decision}: the reasons for the allocator's last decisions, for commands such
  *       as {@code explain}
+ *   <li>{@code /herald/test}: a test of a Service through its owner, for {@code explain}
  *   <li>{@code /herald/cluster}: a summary of this speaker's Akka cluster, for speakers outside it
  * </ul>
  */
@@ -104,6 +105,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
                                     access.guarded(
                                         () ->
                                             parameterMap(query -> render(() -> decision(query)))))),
+                    path("test", () -> get(() -> access.guarded(() -> parameterMap(this::test)))),
                     path("bgp", () -> get(() -> access.guarded(() -> render(this::bgp)))))));
   }
 
@@ -158,6 +160,12 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
                             : PlacementAnswer.of(pass, query.getOrDefault("without", ""))))
         .map(answer -> json(Json.object(Json.field("decision", Records.write(answer)))))
         .orElseGet(() -> complete(StatusCodes.NOT_FOUND));
+  }
+
+  private Route test(Map<String, String> query) {
+    return onSuccess(
+        state.serviceTests().run(query),
+        answer -> json(Json.object(Json.field("test", Records.write(answer)))));
   }
 
   /**

@@ -29,6 +29,7 @@ public final class StateRegistry {
 
   private final Map<String, Supplier<List<Problem>>> problems = new ConcurrentSkipListMap<>();
   private volatile Supplier<LastDecision> lastDecision = () -> LastDecision.NONE;
+  private volatile ServiceTests serviceTests = ServiceTests.NONE;
 
   /**
    * Registers a supplier of problems under the name of the component that detects them. Its
@@ -48,6 +49,14 @@ public final class StateRegistry {
 
   LastDecision lastDecision() {
     return lastDecision.get();
+  }
+
+  public void serviceTests(ServiceTests tests) {
+    serviceTests = tests;
+  }
+
+  ServiceTests serviceTests() {
+    return serviceTests;
   }
 
   public void section(StateSection section, Supplier<JsonElement> value) {
