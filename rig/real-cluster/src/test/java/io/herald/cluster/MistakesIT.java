@@ -200,7 +200,7 @@ class MistakesIT {
             service("named", "").replace("port: 80", "port: 80, targetPort: 80"),
             "WrongTargetPort",
             "the name in targetPort",
-            "port http, but they declare only 80"),
+            "port http, which they do not declare"),
         new Mistake(
             "by-number",
             service("by-number", PROBED).replace("port: 80", "port: 80, targetPort: 8080"),

@@ -165,6 +165,11 @@ class OperatorIT {
           () -> Optional.of(operator("status", alice)).filter(result -> result.exit() < 2));
       assertThat(operator("explain default/web", alice).output())
           .contains("is announced at " + WEB);
+      TestCluster.poll(
+          "a viewer's test of the Service",
+          () ->
+              Optional.of(operator("explain default/web", alice))
+                  .filter(result -> result.output().contains("port 80 accepts connections")));
       var doctor = operator("doctor", alice);
       assertThat(doctor.exit()).as(doctor.output()).isLessThan(2);
       assertThat(doctor.output())

@@ -167,6 +167,7 @@ class SecurityIT {
                   "/state",
                   "/herald/bgp",
                   "/herald/decision",
+                  "/herald/test",
                   "/herald/ui/",
                   "/cluster/members",
                   "/cluster/shards/announcer"))
