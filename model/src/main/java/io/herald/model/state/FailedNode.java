@@ -27,7 +27,8 @@ public record FailedNode(
   public static FailedNode of(String node, NodeFailure failure) {
     String fix =
         switch (failure.check()) {
-          case FORWARDING -> "check kube-proxy's rules, the firewall and the LAN port of that node";
+          case FORWARDING ->
+              "check kube-proxy's rules, the forward chain of the firewall and the LAN port of that node";
           case KUBELET -> CHECK_NODE;
         };
     return new FailedNode(

@@ -57,9 +57,10 @@ class SilentServiceIT extends TrafficFixture {
     owner.namespace().run("nft", DROP_FORWARDED).orThrow("nft");
     var clients = request(address);
     try {
-      String advice = "forward chain of the firewall on " + owner;
-      assertFinds("doctor", "default/dns", advice);
-      assertFinds("explain dns", "default/dns does not answer", advice);
+      String advice = "forward chain of the firewall";
+      assertFinds("doctor", "default/dns", advice + " on " + owner);
+      // This firewall also fails the node's forwarding check, so explain may report either.
+      assertFinds("explain dns", "default/dns", owner.toString(), advice);
       Figures.print("doctor", terminal.run("bin/herald doctor").output());
       owner.namespace().run("nft", "delete table inet test").orThrow("nft");
       await()
