@@ -319,18 +319,26 @@ public record Topology(
   /**
    * Returns the interfaces of a node through which a Service is probed, preferring those on the
    * subnet of the Service's address. The API server's Service tests the node as a whole, so it is
-   * probed on one interface for the subnet of each address pool.
+   * probed on one interface for the subnet of each address pool. The interface of a pool in the
+   * other IP family is skipped if the kernel does not use it in the probe's family, because a
+   * strict {@code rp_filter} would drop the probes although the clients are served.
    */
   List<Link> links(SpeakerReport node, ProbeTarget target) {
     Stream<IpAddress> addresses =
         target.apiServer()
             ? plan.pools().stream().map(range -> range.first())
             : Stream.of(target.address());
+    IpFamily family = target.address().family();
     return addresses
-        .map(address -> node.links().stream().filter(link -> link.isOnLink(address)).toList())
+        .map(
+            address ->
+                node.links().stream()
+                    .filter(link -> link.isOnLink(address))
+                    .filter(link -> address.family() == family || !link.bypassed().contains(family))
+                    .toList())
         .distinct()
         .map(onLink -> onLink.isEmpty() ? node.links() : onLink)
-        .flatMap(links -> firstShared(node.node(), links, target.address().family()).stream())
+        .flatMap(links -> firstShared(node.node(), links, family).stream())
         .distinct()
         .toList();
   }
