@@ -260,14 +260,20 @@ public final class AnnouncerActor {
 
   /**
    * Announces a handed-over address, if this node can, and confirms that to the old owner. A
-   * speaker that gets no confirmation goes on answering, and asks again.
+   * speaker that gets no confirmation goes on answering, and asks again. A late copy of the request
+   * that brought the address here is ignored while this node hands the address on, because
+   * announcing again would cancel that hand-over.
    */
   private Behavior<AnnouncerCommand> onAcceptHandOver(AcceptHandOver command) {
     Assignment handed = command.request().assignment();
+    Optional<AnnouncedAddress> received =
+        announcedAddress().filter(own -> own.claim().epoch() >= handed.epoch());
+    if (pendingHandOver.isPresent()
+        && received.filter(AnnouncedAddress::announcementsStopped).isPresent()) {
+      return Behaviors.same();
+    }
     Optional<Claim> existing =
-        announcedAddress()
-            .filter(own -> !own.announcementsStopped() && own.claim().epoch() >= handed.epoch())
-            .map(AnnouncedAddress::claim);
+        received.filter(own -> !own.announcementsStopped()).map(AnnouncedAddress::claim);
     if (existing.isPresent() || context.accepts(handed)) {
       Claim claim = existing.orElseGet(() -> announce(handed, handed.epoch(), true, "handed over"));
       command.request().replyTo().tell(new HandOverDone(claim));

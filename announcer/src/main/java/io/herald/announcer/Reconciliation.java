@@ -39,6 +39,7 @@ final class Reconciliation {
   private final AnnouncerContext context;
   private final SituationTracker tracker;
   private final BooleanSupplier shardStarted;
+  private final HandOverPacing handOvers = new HandOverPacing();
 
   /**
    * The addresses that are decided again on each tick, because they are not in a steady state. For
@@ -68,6 +69,9 @@ final class Reconciliation {
     Situation situation = tracker.situation(address);
     Decision decision = Takeover.decide(situation);
     boolean steady = false;
+    if (!(decision instanceof Decision.HandOver)) {
+      handOvers.remove(address);
+    }
     if (decision instanceof Decision.Announce planned) {
       steady = announce(situation, planned.epoch(), false, decision.reason());
     } else if (decision instanceof Decision.Provisional provisional) {
@@ -136,6 +140,7 @@ final class Reconciliation {
     tracker
         .peers()
         .memberIdOf(decided.to())
+        .filter(memberId -> handOvers.tryAcquire(planned.address(), decided, context.now()))
         .ifPresent(
             memberId -> send(planned.address(), new AnnouncerActor.HandOver(handed, memberId)));
   }
@@ -151,7 +156,7 @@ final class Reconciliation {
       AnnouncerCommand.HandOverRequest request, Optional<ActorRef<AnnouncerCommand>> waiting) {
     IpAddress address = request.assignment().address();
     String sender = OtherSpeakers.hostPort(request.replyTo()).orElse("");
-    if (tracker.isOutdatedHandOver(address, sender)) {
+    if (tracker.isOutdatedHandOver(address, request.assignment().epoch(), sender)) {
       log.atInfo()
           .addKeyValue("address", address)
           .addKeyValue("sender", sender)

@@ -115,6 +115,21 @@ class HandOverTest {
     assertThat(wire.answered()).contains(VIP);
   }
 
+  /** The request that brought the address here was repeated, and the copy arrives late. */
+  @Test
+  void repeatedRequestArrives_whileTheAddressIsHandedOn_theHandOverCompletes() {
+    ActorRef<AnnouncerCommand> announcer = announcing();
+    TestProbe<AnnouncerCommand> other = KIT.createTestProbe(AnnouncerCommand.class);
+    announcer.tell(handOver(ONE));
+
+    announcer.tell(
+        new AnnouncerActor.AcceptHandOver(new HandOverRequest(assignment(4), other.ref())));
+    announcer.tell(new HandOverDone(new Claim(VIP, "b", 5, true)));
+
+    KIT.createTestProbe().expectTerminated(announcer);
+    assertThat(wire.answered()).isEmpty();
+  }
+
   private ActorRef<AnnouncerCommand> announcing() {
     ActorRef<AnnouncerCommand> announcer = announcer();
     announcer.tell(new AnnouncerActor.Announce(assignment(4), 4, false, "planned"));

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +94,40 @@ class ReconciliationTest {
         .singleElement()
         .isInstanceOfSatisfying(
             AnnouncerActor.HandOver.class, over -> assertThat(over.to()).isEqualTo(OWNERS));
+  }
+
+  @Test
+  void handOverIsNotConfirmed_isRepeatedOnTheNextTick() {
+    reconciliation.reconcile(VIP);
+
+    now += AnnouncementCore.TICK.toNanos();
+    reconciliation.retryPending();
+
+    assertThat(sent).hasSize(2).hasOnlyElementsOfType(AnnouncerActor.HandOver.class);
+  }
+
+  /** The receiver is slow. Every repetition would lengthen the queue that it has to work off. */
+  @Test
+  void thousandHandOversAreNotConfirmed_eachIsRepeatedAfterFiveSeconds() {
+    List<Candidate> candidates = tracker.plan().assignment(VIP).orElseThrow().candidates();
+    List<Assignment> all =
+        IntStream.range(0, 1000)
+            .mapToObj(i -> IpAddress.parse("198.18." + i / 250 + "." + i % 250))
+            .map(address -> new Assignment(address, new TreeSet<>(), candidates, 5))
+            .toList();
+    tracker.applyPlan(Plan.of(new PlanVersion(1, 2), all, List.of()));
+    for (Assignment planned : all) {
+      wire.announce(new AnnouncedAddress(new Claim(planned.address(), "a", 4, false), planned, 0));
+      reconciliation.reconcile(planned.address());
+    }
+    assertThat(sent).as("the first requests").hasSize(1000);
+
+    for (int tick = 0; tick < 12; tick++) {
+      now += AnnouncementCore.TICK.toNanos();
+      reconciliation.retryPending();
+    }
+
+    assertThat(sent.size()).isEqualTo(2000);
   }
 
   @Test

@@ -38,7 +38,7 @@ public final class PeerFacts {
    * This matters only while no allocator runs: an allocator changes the plan sooner, so that the
    * address stays where it is.
    */
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(15);
+  static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
   /**
    * How long the Akka cluster may need to reconnect to a node after its heartbeats have resumed.

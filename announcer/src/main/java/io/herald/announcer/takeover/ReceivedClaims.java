@@ -20,7 +20,7 @@ final class ReceivedClaims {
    * How long another node's message that it announces an address stays valid. That node repeats the
    * message on each {@code AnnouncementCore.TICK} until the plan confirms its takeover.
    */
-  static final Duration CLAIM_TTL = Duration.ofSeconds(2);
+  private static final Duration CLAIM_TTL = Duration.ofSeconds(2);
 
   /**
    * How long a new plan may take to reach a busy node. The node that took an address over stops

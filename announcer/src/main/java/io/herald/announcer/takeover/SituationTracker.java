@@ -343,11 +343,15 @@ public final class SituationTracker {
   /**
    * Returns whether to ignore a hand-over request from the speaker at {@code host:port}, because a
    * partition or an overloaded speaker has delayed it. The request is outdated if a third node now
-   * answers for the address. It is also outdated if the address has left the plan, because this
-   * node would withdraw it right after accepting it.
+   * answers for the address, or any other node does with an epoch above the request's. It is also
+   * outdated if the address has left the plan. This node would withdraw the address right after
+   * accepting it.
    */
-  public boolean isOutdatedHandOver(IpAddress address, String hostPort) {
+  public boolean isOutdatedHandOver(IpAddress address, long epoch, String hostPort) {
     if (!plan.version().equals(PlanVersion.NONE) && plan.assignment(address).isEmpty()) {
+      return true;
+    }
+    if (competitors.current(address).filter(claim -> claim.epoch() > epoch).isPresent()) {
       return true;
     }
     return peers
@@ -452,10 +456,11 @@ public final class SituationTracker {
 
   /**
    * Returns whether this node began to announce the address within the last {@link
-   * ReceivedClaims#CLAIM_TTL}. Such an address is not handed back yet, because the previous owner
-   * may have handed it over under a plan that has not reached this node.
+   * PeerFacts#SETTLE_TIME}. Such an address is not handed back yet, because the previous owner may
+   * have handed it over under a plan that has not reached this node. Two busy nodes with different
+   * plans would otherwise pass it back and forth.
    */
   private boolean isFresh(AnnouncedAddress announced) {
-    return nanoTime.getAsLong() - announced.since() < ReceivedClaims.CLAIM_TTL.toNanos();
+    return nanoTime.getAsLong() - announced.since() < PeerFacts.SETTLE_TIME.toNanos();
   }
 }

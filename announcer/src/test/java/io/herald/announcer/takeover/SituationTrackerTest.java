@@ -157,7 +157,10 @@ class SituationTrackerTest {
     started(OWN, plan(2, 5, "b", "a").assignment(VIP).orElseThrow());
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
 
-    pass(Duration.ofSeconds(3));
+    pass(Duration.ofSeconds(10));
+    assertThat(decision()).as("the plan is slow").isInstanceOf(Decision.Provisional.class);
+
+    pass(Duration.ofSeconds(6));
     assertThat(decision()).as("no such plan has come").isInstanceOf(Decision.HandOver.class);
   }
 
@@ -165,8 +168,10 @@ class SituationTrackerTest {
   void handedOverByTheAnsweringNode_isNotOutdated() {
     tracker.peers().updateReports(REPORTS_OF_ALL);
 
-    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("the owner's").isFalse();
-    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.9:7946")).as("somebody unknown's").isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, 8, "10.0.0.1:7946")).as("the owner's").isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, 8, "10.0.0.9:7946"))
+        .as("somebody unknown's")
+        .isFalse();
   }
 
   /**
@@ -176,14 +181,28 @@ class SituationTrackerTest {
   @Test
   void handedOverWhileAThirdNodeAnswers_isOutdated() {
     tracker.peers().updateReports(REPORTS_OF_ALL);
-    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("the owner answers").isTrue();
+    assertThat(tracker.isOutdatedHandOver(VIP, 8, "10.0.0.3:7946"))
+        .as("the owner answers")
+        .isTrue();
 
     tracker.recordClaim(new Claim(VIP, "c", 7, true));
-    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("c took it over").isFalse();
-    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.1:7946")).as("a yielded to c").isTrue();
+    assertThat(tracker.isOutdatedHandOver(VIP, 8, "10.0.0.3:7946")).as("c took it over").isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, 8, "10.0.0.1:7946")).as("a yielded to c").isTrue();
 
     started(OWN);
-    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).as("it is here already").isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, 8, "10.0.0.3:7946"))
+        .as("it is here already")
+        .isFalse();
+  }
+
+  /** A repeated request waited in a mailbox while the address came here and went back. */
+  @Test
+  void handedOverWithAnEpochBelowTheSendersClaim_isOutdated() {
+    tracker.peers().updateReports(REPORTS_OF_ALL);
+    tracker.recordClaim(new Claim(VIP, "a", 6, true));
+
+    assertThat(tracker.isOutdatedHandOver(VIP, 5, "10.0.0.1:7946")).isTrue();
+    assertThat(tracker.isOutdatedHandOver(VIP, 7, "10.0.0.1:7946")).isFalse();
   }
 
   /** A speaker that is short of CPU time reads hand-overs minutes after they were sent. */
@@ -191,11 +210,11 @@ class SituationTrackerTest {
   void handedOverAfterItsServiceWasDeleted_isRefused_unlessThereIsNoPlanYet() {
     tracker.peers().updateReports(REPORTS_OF_ALL);
     tracker.applyPlan(Plan.of(new PlanVersion(1, 2), List.of(), List.of()));
-    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.1:7946")).isTrue();
+    assertThat(tracker.isOutdatedHandOver(VIP, 8, "10.0.0.1:7946")).isTrue();
 
     SituationTracker started = new SituationTracker("b", wire, () -> now);
     started.peers().updateReports(REPORTS_OF_ALL);
-    assertThat(started.isOutdatedHandOver(VIP, "10.0.0.1:7946")).isFalse();
+    assertThat(started.isOutdatedHandOver(VIP, 8, "10.0.0.1:7946")).isFalse();
   }
 
   @Test
@@ -203,7 +222,7 @@ class SituationTrackerTest {
     tracker.peers().updateReports(REPORTS_OF_ALL);
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
 
-    assertThat(tracker.isOutdatedHandOver(VIP, "10.0.0.3:7946")).isFalse();
+    assertThat(tracker.isOutdatedHandOver(VIP, 8, "10.0.0.3:7946")).isFalse();
   }
 
   @Test
