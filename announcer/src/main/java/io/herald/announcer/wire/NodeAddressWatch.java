@@ -84,9 +84,14 @@ final class NodeAddressWatch {
     return new LinkedHashMap<>(sightings);
   }
 
+  private synchronized void forget(MacAddress mac) {
+    sightings.remove(mac);
+  }
+
   List<WireProblem> problems(long now) {
+    // Forget the node's own cards, which would otherwise look foreign once they are unplugged.
+    recent(now).keySet().stream().filter(isLocal).forEach(this::forget);
     return recent(now).entrySet().stream()
-        .filter(seen -> !isLocal.test(seen.getKey()))
         .map(seen -> problem(seen.getKey(), seen.getValue().link()))
         .toList();
   }

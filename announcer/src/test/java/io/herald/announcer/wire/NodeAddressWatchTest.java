@@ -9,8 +9,10 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.packets.capture.CaptureFilter;
 import io.herald.packets.frame.ArpPacket;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,8 +21,9 @@ class NodeAddressWatchTest {
   private static final IpAddress OWN = IpAddress.parse("192.0.2.1");
   private static final MacAddress CLONE = new MacAddress(0x99);
 
+  private final Set<MacAddress> ownCards = new HashSet<>(Set.of(new MacAddress(3)));
   private final NodeAddressWatch watch =
-      new NodeAddressWatch(Optional.of(OWN), new MacAddress(2)::equals, new MacAddress(3)::equals);
+      new NodeAddressWatch(Optional.of(OWN), new MacAddress(2)::equals, ownCards::contains);
 
   private void hear(String subnet, MacAddress sender, IpAddress address) {
     Link link =
@@ -55,6 +58,16 @@ class NodeAddressWatchTest {
   })
   void harmlessFrame_isNotReported(String name, String subnet, long sender, String address) {
     hear(subnet, new MacAddress(sender), IpAddress.parse(address));
+
+    assertThat(watch.problems(0)).isEmpty();
+  }
+
+  @Test
+  void ownCardIsUnplugged_isNotReported() {
+    hear("192.0.2.1/24", new MacAddress(3), OWN);
+    assertThat(watch.problems(0)).isEmpty();
+
+    ownCards.clear();
 
     assertThat(watch.problems(0)).isEmpty();
   }
