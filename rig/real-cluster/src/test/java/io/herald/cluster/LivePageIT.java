@@ -232,7 +232,7 @@ class LivePageIT {
 
   /**
    * Loads the page in a new browser, and returns its HTML after the first poll. Chromium's virtual
-   * time stands still while a request is open, so the budget does not limit that poll.
+   * time stands still while a request is open, so its time limit does not cut that poll short.
    */
   private String load() {
     return TestProcess.of(

@@ -11,12 +11,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the last {@link Roster}, and reads it again while a browser polls. A slow API server delays
- * the page by at most {@link #PATIENCE}. Thread-safe.
+ * the page by at most {@link #READ_TIMEOUT}. Thread-safe.
  */
 final class RosterCache {
   private static final Logger log = LoggerFactory.getLogger(RosterCache.class);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
   /** A roster is reused for this time for each pod in it, so a large one is read less often. */
   private static final Duration REUSE_PER_POD = Duration.ofMillis(300);
@@ -61,7 +61,7 @@ final class RosterCache {
             () -> read(withNodes), task -> Threads.start("herald-page", task));
     return reading
         .copy()
-        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle((done, failure) -> known());
   }
 
