@@ -235,7 +235,7 @@ final class NodeRulesPublisher {
   }
 
   private void publishAddressTable(SpreadInput current, Set<IpAddress> withVirtualMac) {
-    if (current.speakers().values().stream().anyMatch(SpeakerReport::readsNodeRulesAddresses)) {
+    if (current.speakers().values().stream().anyMatch(SpeakerReport::hasNodeRules)) {
       List<NodeRulesAddress> next = addresses.update(current, withVirtualMac);
       if (!addressTable.equals(Optional.of(next))) {
         addressTable = Optional.of(next);

@@ -65,7 +65,7 @@ class NodeRulesPublisherTest {
             true,
             false,
             80,
-            Ports.UNKNOWN,
+            new Ports(List.of(), false),
             true,
             List.of(),
             Collections.nCopies(SpreadAddress.BUCKETS, List.of()));

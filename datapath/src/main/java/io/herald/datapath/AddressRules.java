@@ -248,7 +248,7 @@ public final class AddressRules implements AutoCloseable {
 
   /**
    * Returns why each enabled feature does not work. Skipping dead pods is listed without kube-proxy
-   * although that is no fault. A speaker of 0.7.0 lists it too, and would take it for a fault of
+   * although that is no fault. A speaker of 0.8.0 lists it too, and would take it for a fault of
    * its own version during a rollback if the other speakers did not.
    */
   private Map<String, String> problems(DataPlane dataPlane) {
@@ -287,9 +287,7 @@ public final class AddressRules implements AutoCloseable {
   private boolean isTableMaintained() {
     return reports.values().stream()
         .allMatch(
-            report ->
-                report.readsNodeRulesAddresses()
-                    || nodes.status(report.node()) == NodeStatus.NODE_DOWN);
+            report -> report.hasNodeRules() || nodes.status(report.node()) == NodeStatus.NODE_DOWN);
   }
 
   private VirtualMacStatus syncMacs(AddressMap<NodeRulesAddress> current, SpeakerReport own)

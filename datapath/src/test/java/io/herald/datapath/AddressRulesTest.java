@@ -195,7 +195,7 @@ class AddressRulesTest {
     var loopback =
         new Link("lo", 1, MacAddress.ZERO, true, true, List.of(Cidr.parse("10.9.0.11/24")));
     var noRing =
-        new NodeRulesStatus(NodeProblems.NO_DUP_MODULE, false, Set.of(), Set.of(), Map.of(), false);
+        new NodeRulesStatus(NodeProblems.NO_DUP_MODULE, false, Set.of(), Set.of(), Map.of());
     reports.replaceAll(
         (node, report) ->
             new SpeakerReport(node, report.memberId(), List.of(loopback), false)

@@ -32,7 +32,7 @@ public final class ThreeNodes {
   private ThreeNodes() {}
 
   public static NodeRulesStatus settled(Set<IpAddress> installed) {
-    return new NodeRulesStatus("", true, installed, Set.of(), Map.of(), false);
+    return new NodeRulesStatus("", true, installed, Set.of(), Map.of());
   }
 
   public static Map<String, SpeakerReport> reports() {

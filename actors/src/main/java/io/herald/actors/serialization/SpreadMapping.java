@@ -162,8 +162,9 @@ final class SpreadMapping {
                 .map(entry -> toProto(entry.getKey(), entry.getValue()))
                 .toList())
         .setVirtualMacs(NodeRulesAddressMapping.toProto(status.virtualMacs()))
-        .setReturnsProbes(!status.legacy())
-        .setAddressRings(status.addressRings())
+        // Release 0.8.0 withholds features from a node that does not set these two fields.
+        .setReturnsProbes(true)
+        .setAddressRings(true)
         .addAllPods(
             status.pods().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
@@ -221,13 +222,11 @@ final class SpreadMapping {
         status.getInstalledList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
         status.getHeldList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
         paths,
-        !status.getReturnsProbes(),
         NodeRulesAddressMapping.fromProto(status.getVirtualMacs()),
         pods(status),
         status.getRingsList().stream()
             .map(ring -> fromProto(ring, status.getRingNodesList()))
-            .toList(),
-        status.getAddressRings());
+            .toList());
   }
 
   /**

@@ -255,7 +255,7 @@ class ReleasedMessagesTest {
     assertThat(report.failure())
         .contains(new NodeFailure(NodeFailure.Check.FORWARDING, Set.of(IpFamily.IPV6)));
     assertThat(report.nodeRules())
-        .contains(new NodeRulesStatus("no nft", true, Set.of(ADDRESS), Set.of(), Map.of(), true));
+        .contains(new NodeRulesStatus("no nft", true, Set.of(ADDRESS), Set.of(), Map.of()));
     assertThat(report.checks()).isEqualTo(CheckReport.NONE);
 
     // The release reported failed probes in field 7. Any user's Service can cause those, so they
@@ -275,7 +275,7 @@ class ReleasedMessagesTest {
     SpreadAddress spread = part.entries().get(0);
     assertThat(spread)
         .extracting("address", "active", "byClient", "probePort", "ports", "wideSearch")
-        .containsExactly(ADDRESS, true, true, 443, Ports.UNKNOWN, true);
+        .containsExactly(ADDRESS, true, true, 443, new Ports(List.of(), false), true);
     assertThat(spread.backends())
         .containsExactly(
             new Backend(

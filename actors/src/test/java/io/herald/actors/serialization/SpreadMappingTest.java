@@ -58,7 +58,14 @@ class SpreadMappingTest {
                     backends,
                     buckets),
                 new SpreadAddress(
-                    ADDRESS.next(), false, true, 0, Ports.UNKNOWN, true, List.of(), buckets)));
+                    ADDRESS.next(),
+                    false,
+                    true,
+                    0,
+                    new Ports(List.of(), false),
+                    true,
+                    List.of(),
+                    buckets)));
 
     assertThat(ReplicatedCodecs.SPREAD_PART.read(ReplicatedCodecs.SPREAD_PART.write(part)))
         .isEqualTo(part);
@@ -86,7 +93,7 @@ class SpreadMappingTest {
                     Map.of(ADDRESS, PodReach.SILENT, ADDRESS.next(), PodReach.REMOTE))),
             Optional.of(
                 new NodeRulesStatus(
-                    "no nft", true, Set.of(ADDRESS), Set.of(ADDRESS.next()), paths, false)))) {
+                    "no nft", true, Set.of(ADDRESS), Set.of(ADDRESS.next()), paths)))) {
       var report =
           new SpeakerReport("a", new MemberId("a:1#1"), List.of(), false).withNodeRules(status);
       assertThat(ReplicatedCodecs.SPEAKER.read(ReplicatedCodecs.SPEAKER.write(report)))

@@ -557,7 +557,7 @@ public final class AllocatorProblems {
   private Stream<Problem> ofGateways() {
     Set<String> withoutRules =
         pass.input().speakers().stream()
-            .filter(report -> !report.readsNodeRulesAddresses())
+            .filter(report -> !report.hasNodeRules())
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
     return pass.input().previous().assignments().values().stream()

@@ -156,15 +156,11 @@ public final class JoinQueue {
     if (response == null || response.message().status().isFailure()) {
       return State.SILENT;
     }
-    // Do not wait for a speaker that omits the queue header. It runs an older release, which has
-    // no join queue.
     String state = response.header(QueuePlace.HEADER);
-    return state.isEmpty()
-        ? State.SETTLED
-        : Stream.of(State.values())
-            .filter(known -> known.name().equals(state))
-            .findFirst()
-            .orElse(State.SILENT);
+    return Stream.of(State.values())
+        .filter(known -> known.name().equals(state))
+        .findFirst()
+        .orElse(State.SILENT);
   }
 
   private boolean isRunning() {

@@ -240,8 +240,7 @@ final class Reconciler {
             state instanceof Ready && hasPassed(SETTLING_TIME, joinedAt, clock.getAsLong()),
             state instanceof Ready ready ? ready.installed() : Set.of(),
             observed.held(),
-            pathProber.results(),
-            false)
+            pathProber.results())
         .withPods(pathProber.pods())
         .withRings(hasRings() ? ringProber.replicatedReports() : List.of());
   }

@@ -348,8 +348,8 @@ public final class DeadNodes {
   }
 
   private Facts facts() {
-    // Ignore the list of Nodes if it was written by an older allocator than the plan. An allocator
-    // of an earlier release does not update the list, so it may be outdated.
+    // Ignore the list of Nodes if it was written by an older allocator than the plan. The new
+    // allocator has not updated the list yet, so it may be outdated.
     boolean current = list.term() >= setup.cluster().plan().version().term();
     return new Facts(
         setup.self(), setup.cluster().speakers(), current ? list : NodeList.NONE, view);

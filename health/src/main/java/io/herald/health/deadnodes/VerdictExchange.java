@@ -39,12 +39,12 @@ final class VerdictExchange {
   /**
    * Sends the names of the nodes that this speaker holds to be dead to the other speakers, so that
    * they stop sending traffic to those nodes' pods. Silent speakers are left out, and so are those
-   * of older releases, which cannot decode the message.
+   * without the node rules, which have no use for it.
    */
   void send(Facts facts) {
     Set<String> hosts =
         facts.reports().values().stream()
-            .filter(SpeakerReport::readsNodeRulesAddresses)
+            .filter(SpeakerReport::hasNodeRules)
             .filter(report -> !own.isSuspected(report.node()))
             .map(report -> report.memberId().host())
             .collect(Collectors.toSet());

@@ -15,12 +15,6 @@ final class HeartbeatLoss {
   /** The number of received heartbeats over which the share of lost ones is measured. */
   static final int WINDOW = 300;
 
-  /**
-   * A measured loss above this percentage is reported as 0. Earlier releases put no counter into
-   * their sequence numbers, so nearly all of their heartbeats seem to follow a lost one.
-   */
-  private static final int MAX_PERCENT = 75;
-
   private long lastSent;
   private long sender;
   private long lastReceived;
@@ -41,7 +35,7 @@ final class HeartbeatLoss {
   /**
    * Counts a heartbeat from the peer. A run of lost heartbeats before it counts as one loss, so
    * that a single interruption does not look like a bad link. The measurement starts again when the
-   * peer restarts, because its previous process may have run a release without the loss counter.
+   * peer restarts, because the new process counts from another value.
    */
   void received(long incarnation, long sequence) {
     if (incarnation != sender) {
@@ -65,6 +59,6 @@ final class HeartbeatLoss {
    * #WINDOW}, or 0 if that is unknown.
    */
   int percent() {
-    return percent > MAX_PERCENT ? 0 : percent;
+    return percent;
   }
 }

@@ -23,13 +23,8 @@ import java.util.TreeSet;
  * @param held the spread addresses that are configured on one of the node's own interfaces
  * @param paths the results of the node's path probes, which imitate a client's packets. A path that
  *     has no result yet is absent
- * @param legacy whether the speaker runs release 0.1.0, which does not return other nodes' path
- *     probes and searches all nodes for a connection
  * @param pods which pods answer this node's probes, for the few spread addresses that have a result
- * @param rings the other nodes whose connections survive when an address moves to this node.
- *     Speakers before release 0.5.0 report none
- * @param addressRings whether the speaker can pass a packet among only the nodes that the plan
- *     lists for its address. Speakers up to release 0.5.0 always pass it around all nodes
+ * @param rings the other nodes whose connections survive when an address moves to this node
  */
 public record NodeRulesStatus(
     String problem,
@@ -37,11 +32,9 @@ public record NodeRulesStatus(
     Set<IpAddress> installed,
     Set<IpAddress> held,
     Map<Path, PathResult> paths,
-    boolean legacy,
     VirtualMacStatus virtualMacs,
     Map<IpAddress, PodReach> pods,
-    List<RingReport> rings,
-    boolean addressRings) {
+    List<RingReport> rings) {
   /**
    * The number of combinations of interface, IP family and port that a node probes individually.
    * Beyond this number, it probes a further combination only if no probed one has the same
@@ -62,7 +55,7 @@ public record NodeRulesStatus(
   private static final int FIELD_BYTES = 2;
 
   public static final NodeRulesStatus STARTING =
-      new NodeRulesStatus("", false, Set.of(), Set.of(), Map.of(), false);
+      new NodeRulesStatus("", false, Set.of(), Set.of(), Map.of());
 
   /**
    * The traffic that one path probe tests: packets for one port and IP family that arrive on one
@@ -93,19 +86,8 @@ public record NodeRulesStatus(
       boolean settled,
       Set<IpAddress> installed,
       Set<IpAddress> held,
-      Map<Path, PathResult> paths,
-      boolean legacy) {
-    this(
-        problem,
-        settled,
-        installed,
-        held,
-        paths,
-        legacy,
-        VirtualMacStatus.NONE,
-        Map.of(),
-        List.of(),
-        !legacy);
+      Map<Path, PathResult> paths) {
+    this(problem, settled, installed, held, paths, VirtualMacStatus.NONE, Map.of(), List.of());
   }
 
   /**
@@ -144,23 +126,12 @@ public record NodeRulesStatus(
           Set.of(),
           lowest(held, MAX_ADDRESS_BYTES),
           paths,
-          legacy,
           virtualMacs,
           pods,
-          rings,
-          addressRings);
+          rings);
     }
     return new NodeRulesStatus(
-        problem,
-        settled,
-        lowest(installed, space),
-        held,
-        paths,
-        legacy,
-        virtualMacs,
-        pods,
-        rings,
-        addressRings);
+        problem, settled, lowest(installed, space), held, paths, virtualMacs, pods, rings);
   }
 
   private static Set<IpAddress> lowest(Set<IpAddress> addresses, int bytes) {
@@ -185,17 +156,14 @@ public record NodeRulesStatus(
   }
 
   public NodeRulesStatus with(VirtualMacStatus next) {
-    return new NodeRulesStatus(
-        problem, settled, installed, held, paths, legacy, next, pods, rings, addressRings);
+    return new NodeRulesStatus(problem, settled, installed, held, paths, next, pods, rings);
   }
 
   public NodeRulesStatus withPods(Map<IpAddress, PodReach> next) {
-    return new NodeRulesStatus(
-        problem, settled, installed, held, paths, legacy, virtualMacs, next, rings, addressRings);
+    return new NodeRulesStatus(problem, settled, installed, held, paths, virtualMacs, next, rings);
   }
 
   public NodeRulesStatus withRings(List<RingReport> next) {
-    return new NodeRulesStatus(
-        problem, settled, installed, held, paths, legacy, virtualMacs, pods, next, addressRings);
+    return new NodeRulesStatus(problem, settled, installed, held, paths, virtualMacs, pods, next);
   }
 }

@@ -127,12 +127,11 @@ public record SpeakerReport(
   }
 
   /**
-   * Returns whether the speaker reads the replicated table with the pods and options of all
-   * announced addresses, and would write that table if it ran the allocator. That is true of
-   * speakers that load Herald's nftables rules and are newer than release 0.1.0.
+   * Returns whether the speaker runs the node rules. Only such a speaker reads the replicated table
+   * with the pods and options of all announced addresses, or writes it while it runs the allocator.
    */
-  public boolean readsNodeRulesAddresses() {
-    return nodeRules.filter(status -> !status.legacy()).isPresent();
+  public boolean hasNodeRules() {
+    return nodeRules.isPresent();
   }
 
   /**

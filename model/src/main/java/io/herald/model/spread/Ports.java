@@ -17,12 +17,6 @@ public record Ports(List<ServicePort> listed, boolean complete) {
   public static final String UDP = "UDP";
 
   /**
-   * The value for a spread address whose ports are unknown, so that every port is spread.
-   * Allocators of release 0.1.0 do not list ports.
-   */
-  public static final Ports UNKNOWN = new Ports(List.of(), false);
-
-  /**
    * The maximum number of ports that are listed for one spread address. It limits the size of the
    * allocator's replicated table of spread addresses.
    */

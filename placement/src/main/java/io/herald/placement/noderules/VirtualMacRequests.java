@@ -191,9 +191,7 @@ public final class VirtualMacRequests {
   private Optional<ServiceCondition> whyNotInUse(Assignment planned) {
     Optional<String> lacking =
         input.speakers().values().stream()
-            .filter(
-                speaker ->
-                    !speaker.readsNodeRulesAddresses() && !input.down().contains(speaker.node()))
+            .filter(speaker -> !speaker.hasNodeRules() && !input.down().contains(speaker.node()))
             .map(SpeakerReport::node)
             .min(Comparator.naturalOrder());
     if (lacking.isPresent()) {
@@ -202,7 +200,7 @@ public final class VirtualMacRequests {
               NOT_ENABLED,
               "the speaker on "
                   + lacking.get()
-                  + " is of an earlier release or lacks NET_ADMIN; docs/spreading.md says how to grant it with spreading"));
+                  + " lacks NET_ADMIN; docs/spreading.md says how to grant it with spreading"));
     }
     if (planned.owner().isEmpty()) {
       return Optional.of(notAnnounced());

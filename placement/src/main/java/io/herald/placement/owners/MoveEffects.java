@@ -59,8 +59,7 @@ public final class MoveEffects {
 
     /** Returns the problem of a node whose speaker does not load the node rules. */
     public static String rulesOff(String node) {
-      return "the node rules are off on %s, or its speaker is of an earlier release"
-          .formatted(node);
+      return "the node rules are off on " + node;
     }
   }
 

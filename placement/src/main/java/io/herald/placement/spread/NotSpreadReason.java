@@ -34,7 +34,7 @@ record NotSpreadReason(String reason, String message) {
         "NotEnabled",
         "the speaker on "
             + node
-            + " is of an earlier release or is not set up for spreading; docs/spreading.md says how to turn it on");
+            + " is not set up for spreading; docs/spreading.md says how to turn it on");
   }
 
   static NotSpreadReason shared(IpAddress address, Service other) {

@@ -299,12 +299,16 @@ class NodeRulesAddressTableTest {
     "true, 64, false, LimitReached",
     "true, 0, true, NotEnabled"
   })
-  void virtualMac_thatIsNotUsed_hasAReason(String value, int older, boolean legacy, String reason) {
+  void virtualMac_thatIsNotUsed_hasAReason(
+      String value, int older, boolean rulesOff, String reason) {
     for (int i = 0; i < older; i++) {
       add(1, "true");
     }
     ServiceKey key = add(1, value);
-    status = Optional.of(new NodeRulesStatus("", true, Set.of(), Set.of(), Map.of(), legacy));
+    status =
+        rulesOff
+            ? Optional.empty()
+            : Optional.of(new NodeRulesStatus("", true, Set.of(), Set.of(), Map.of()));
 
     assertThat(
             new VirtualMacRequests(

@@ -191,8 +191,7 @@ class LargestMessagesTest {
                 true,
                 Set.copyOf(ADDRESSES.subList(0, installed)),
                 Set.copyOf(ADDRESSES.subList(0, held)),
-                paths,
-                false)
+                paths)
             .withRings(
                 Collections.nCopies(
                     200,

@@ -102,7 +102,7 @@ class SpreadPlannerTest {
 
   private static NodeRulesStatus probed(PathResult result) {
     var path = new NodeRulesStatus.Path("eth0", IpFamily.IPV4, new ServicePort("TCP", 80));
-    return new NodeRulesStatus("", true, Set.of(ADDRESS), Set.of(), Map.of(path, result), false);
+    return new NodeRulesStatus("", true, Set.of(ADDRESS), Set.of(), Map.of(path, result));
   }
 
   private Configuration configuration() {
@@ -153,8 +153,7 @@ class SpreadPlannerTest {
                                                 status.settled(),
                                                 Set.of(),
                                                 status.held(),
-                                                status.paths(),
-                                                false)
+                                                status.paths())
                                             .withPods(status.pods())))));
   }
 
@@ -521,7 +520,7 @@ class SpreadPlannerTest {
   @Test
   void unsupportedNode_isLeftOut_unlessItAnnounces() {
     var unsupported =
-        Optional.of(new NodeRulesStatus("no nft", false, Set.of(), Set.of(), Map.of(), false));
+        Optional.of(new NodeRulesStatus("no nft", false, Set.of(), Set.of(), Map.of()));
     report("c", unsupported, "10.0.0.");
     settle();
     assertThat(percentages()).containsExactly(50L, 50L, 0L);

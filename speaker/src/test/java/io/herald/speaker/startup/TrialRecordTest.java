@@ -97,7 +97,7 @@ class TrialRecordTest {
     "false, an eBPF data plane replaces kube-proxy, unknown"
   })
   void reportOfAnEarlierRelease_showsItsNodeRules(boolean settled, String problem, String state) {
-    var status = new NodeRulesStatus(problem, settled, Set.of(), Set.of(), Map.of(), false);
+    var status = new NodeRulesStatus(problem, settled, Set.of(), Set.of(), Map.of());
     var report = report(1).withNodeRules(Optional.of(status));
 
     assertThat(Parts.of(TrialChecks.ofReports(report, Optional.empty()))).isEqualTo(rules(state));

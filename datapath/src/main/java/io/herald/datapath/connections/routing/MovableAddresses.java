@@ -48,11 +48,8 @@ public record MovableAddresses(
    * @param probed an announced address that serves as the destination IP address of the probes to
    *     these nodes
    * @param predecessors the peers that report that they pass packets directly to this node
-   * @param addressRings whether all peers can pass a packet among only the nodes that the plan
-   *     lists for its address, instead of among all nodes
    */
-  public record Segment(
-      IpAddress probed, List<Ring.Peer> peers, Set<String> predecessors, boolean addressRings) {}
+  public record Segment(IpAddress probed, List<Ring.Peer> peers, Set<String> predecessors) {}
 
   /**
    * Returns the layer 2 addresses of the plan, and the nodes that share a network segment with this
@@ -110,7 +107,6 @@ public record MovableAddresses(
     Map<String, Link> links = new HashMap<>(Map.of(self, own));
     List<Ring.Peer> peers = new ArrayList<>();
     Set<String> predecessors = new HashSet<>();
-    Set<String> oldSpeakers = new HashSet<>();
     for (SpeakerReport report : reports) {
       for (Link link : usedFirst(report, family)) {
         Optional<IpAddress> nextHop = nextHop(own, link, family, report.memberId().host());
@@ -120,9 +116,6 @@ public record MovableAddresses(
           peers.add(new Ring.Peer(report.node(), nextHop.get(), link.macs().toList()));
           if (passesTo(self, report, link, family)) {
             predecessors.add(report.node());
-          }
-          if (!report.nodeRules().orElseThrow().addressRings()) {
-            oldSpeakers.add(report.node());
           }
         }
       }
@@ -136,8 +129,7 @@ public record MovableAddresses(
     for (Assignment planned : plan.assignments().values()) {
       if (!tested.contains(planned.candidates()) && addresses.contains(planned.address())) {
         if (planned.candidates().stream().anyMatch(isOnSegment)) {
-          return Optional.of(
-              new Segment(planned.address(), peers, predecessors, oldSpeakers.isEmpty()));
+          return Optional.of(new Segment(planned.address(), peers, predecessors));
         }
         tested.add(planned.candidates());
       }

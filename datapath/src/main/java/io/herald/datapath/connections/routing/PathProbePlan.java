@@ -160,8 +160,6 @@ public record PathProbePlan(
    * address. A node without them would deliver the probe to a pod.
    */
   private static boolean returnsProbes(NodeRulesStatus status, Backend peer, IpAddress address) {
-    return status.settled()
-        && !status.legacy()
-        && (peer.pathVerified() || status.installed().contains(address));
+    return status.settled() && (peer.pathVerified() || status.installed().contains(address));
   }
 }

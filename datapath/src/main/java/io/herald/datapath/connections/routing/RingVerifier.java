@@ -133,10 +133,7 @@ public final class RingVerifier {
    * kept for {@link #UNLISTED_TIMEOUT}.
    */
   public void update(Optional<MovableAddresses.Segment> next) {
-    segment =
-        next.orElse(
-            new MovableAddresses.Segment(
-                segment.probed(), List.of(), Set.of(), segment.addressRings()));
+    segment = next.orElse(new MovableAddresses.Segment(segment.probed(), List.of(), Set.of()));
     for (Ring.Peer peer : segment.peers()) {
       peers.computeIfAbsent(peer.node(), unused -> new PeerState(peer)).peer = peer;
     }
@@ -229,7 +226,7 @@ public final class RingVerifier {
   }
 
   private boolean hasAddressRings() {
-    return peers.size() >= Ring.MAX_NODES && segment.addressRings();
+    return peers.size() >= Ring.MAX_NODES;
   }
 
   /**

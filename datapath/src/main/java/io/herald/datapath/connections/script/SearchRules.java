@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * search asks only the likely nodes, and counts down to {@link #NARROW_END}. The <em>wide</em>
  * search asks up to {@link BucketRoute#MAX_RING} nodes, and counts from at most {@link #WIDE_START}
  * down to {@link #WIDE_END}. Any node on the way can therefore turn a narrow search into a wide one
- * by lowering the TTL. A node that runs release 0.1.0 always does so.
+ * by lowering the TTL.
  *
  * <p>For a layer 2 address that is not spread, TCP packets and ICMP errors go around a {@link
  * Ring}.

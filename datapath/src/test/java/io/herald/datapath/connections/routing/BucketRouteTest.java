@@ -98,7 +98,7 @@ class BucketRouteTest {
             true,
             false,
             80,
-            Ports.UNKNOWN,
+            new Ports(List.of(), false),
             true,
             BACKENDS,
             Collections.nCopies(SpreadAddress.BUCKETS, owners));

@@ -26,7 +26,7 @@ class LargeRingTest {
   private static final Duration ROUND = Duration.ofMillis(500);
   private static final IpAddress ADDRESS = IpAddress.parse("10.9.0.1");
 
-  private static RingVerifier verifier(int nodes, boolean addressRings) {
+  private static RingVerifier verifier(int nodes) {
     var peers =
         IntStream.range(1, nodes)
             .mapToObj(
@@ -37,12 +37,12 @@ class LargeRingTest {
     return new RingVerifier(
         "0",
         new LocalView.LinkFamily("eth0", IpFamily.IPV4),
-        new MovableAddresses.Segment(ADDRESS, peers, Set.of(), addressRings),
+        new MovableAddresses.Segment(ADDRESS, peers, Set.of()),
         NodeView.EMPTY,
         Duration.ofSeconds(5));
   }
 
-  private final RingVerifier verifier = verifier(100, true);
+  private final RingVerifier verifier = verifier(100);
 
   /** Runs rounds of probes, which all peers but the silent one return. */
   private void run(int rounds, int silent) {
@@ -84,16 +84,15 @@ class LargeRingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"100, true, true", "25, true, true", "24, true, false", "100, false, false"})
-  void address_hasARingOfItsOwn_onALargeSegmentWithoutOldSpeakers(
-      int nodes, boolean supported, boolean own) {
+  @CsvSource({"100, true", "25, true", "24, false"})
+  void address_hasARingOfItsOwn_onALargeSegment(int nodes, boolean own) {
     var candidates =
         Stream.of("20", "0", "gone").map(node -> new Candidate(node, LinkSelection.ALL)).toList();
     var planned =
         new Assignment(
             ADDRESS, new TreeSet<>(), candidates, 1, false, List.of(), List.of("12", "20"));
 
-    Ring ring = verifier(nodes, supported).ringFor(Stream.of(planned));
+    Ring ring = verifier(nodes).ringFor(Stream.of(planned));
 
     assertThat(ring.members()).hasSize(own ? 0 : nodes - 1);
     assertThat(ring.byAddress())

@@ -44,8 +44,7 @@ class RingVerifierTest {
                         IpAddress.parse("10.0.0." + node),
                         List.of(new MacAddress(node))))
             .toList(),
-        Set.of(),
-        true);
+        Set.of());
   }
 
   private String membersAfter(long rounds, String answering) {

@@ -81,8 +81,7 @@ class DataPathIT {
   private static SpeakerReport report(String node) {
     Link link = new Link("eth0", 2, SpreadNetwork.mac(node), true, true, List.of());
     return new SpeakerReport(node, new MemberId(node + ":7946#1"), List.of(link), false)
-        .withNodeRules(
-            Optional.of(new NodeRulesStatus("", true, Set.of(), Set.of(), Map.of(), false)));
+        .withNodeRules(Optional.of(new NodeRulesStatus("", true, Set.of(), Set.of(), Map.of())));
   }
 
   /** Each string, such as "ba", is the node list for an equal share of the buckets. */
