@@ -55,6 +55,9 @@ speaker:
   # Without a value, a new installation has the node rules, and an existing one keeps them on or off.
   nodeRules:
     enabled: null
+    # Lets the speakers load the eBPF program, which the node rules need with Cilium in place of kube-proxy, and on Talos.
+    # They get the capability BPF and the node's /sys/fs/bpf. "auto" means true if the cluster has Cilium or a Talos node.
+    ebpf: auto
   # Lets Services with the annotation herald.io/spread use all nodes. This includes the node rules.
   spread:
     enabled: false

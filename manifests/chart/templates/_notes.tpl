@@ -8,6 +8,9 @@ file, so they also appear as comments above the DaemonSet.
 {{- if not (include "herald.nodeRules" .) }}
 NOTE: The node rules are off, so every move of an address cuts its connections, and a takeover waits until its node has certainly failed. Set speaker.nodeRules.enabled=true to turn them on, which gives the speakers the capability NET_ADMIN.
 {{- end }}
+{{- if include "herald.ebpf" . }}
+NOTE: The speakers have the capability BPF and the nodes' /sys/fs/bpf, for the eBPF program that keeps connections with Cilium and on Talos. If your cluster forbids that, or does not need it, set speaker.nodeRules.ebpf=false.
+{{- end }}
 {{- with ($speaker.resources).limits }}
 {{- if and .memory (include "herald.less" (list .memory "200Mi")) }}
 WARNING: speaker.resources.limits.memory is {{ .memory }}, but a speaker uses about 200 MiB even in a small cluster, so expect it to stall or be killed. Set it to {{ $container.resources.limits.memory }} or more.

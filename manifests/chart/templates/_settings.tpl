@@ -55,6 +55,23 @@ because a cluster that forbids NET_ADMIN would refuse their new pods.
 {{- if or $enabled (.Values.speaker.spread).enabled }}true{{ end }}
 {{- end }}
 
+{{- /*
+Renders "true" if the speakers may load the eBPF program, and otherwise nothing. A user who does not create the roles may not
+be allowed to list the Nodes, which would fail the rendering.
+*/ -}}
+{{- define "herald.ebpf" }}
+{{- $enabled := (.Values.speaker.nodeRules).ebpf }}
+{{- if not (kindIs "bool" $enabled) }}
+{{- $enabled = .Capabilities.APIVersions.Has "cilium.io/v2" }}
+{{- if and (not $enabled) .Values.rbac.create }}
+{{- range (lookup "v1" "Node" "" "").items }}
+{{- $enabled = or $enabled (hasPrefix "Talos" (((.status).nodeInfo).osImage | default "")) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if and $enabled (include "herald.nodeRules" .) }}true{{ end }}
+{{- end }}
+
 {{- /* Renders the name of the speakers' service account. */ -}}
 {{- define "herald.account" }}
 {{- .Values.speaker.serviceAccount.name | default "speaker" }}

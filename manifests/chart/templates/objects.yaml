@@ -34,6 +34,19 @@
 {{- end }}
 {{- end }}
 {{- with $object := $daemonSets.speaker }}
+{{- if include "herald.ebpf" $ }}
+{{- /* Each addition of the component's patch appends to one of these lists. */}}
+{{- $pod := $object.spec.template.spec }}
+{{- $container := first $pod.containers }}
+{{- $owners := dict "add" $container.securityContext.capabilities "volumeMounts" $container "volumes" $pod }}
+{{- range $.Files.Get "objects/ebpf-patch.yaml" | fromYamlArray }}
+{{- if eq .op "add" }}
+{{- $list := base (dir .path) }}
+{{- $owner := get $owners $list }}
+{{- $_ := set $owner $list (append (get $owner $list) .value) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- include "herald.speaker" (dict "object" $object "settings" $settings "Values" $.Values "Chart" $.Chart) }}
 {{- if not ($.Values.dhcp | default dict).enabled }}
 {{- $_ := set $object.metadata "annotations" (merge (dict "herald.io/chart-dhcp" "disabled") ($object.metadata.annotations | default dict)) }}

@@ -5,11 +5,25 @@ import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** The data of the ConfigMap {@code cilium-config}. A missing key has Cilium's default value. */
-public record CiliumConfigMap(Tree data) {
+/**
+ * The data of the ConfigMap {@code cilium-config}. A missing key has Cilium's default value.
+ *
+ * @param overrides the data of each CiliumNodeConfig, which replace those of the ConfigMap on some
+ *     nodes
+ */
+public record CiliumConfigMap(Tree data, List<Tree> overrides) {
+  private static final String REPLACEMENT = "kube-proxy-replacement";
+  private static final String NODE_PORTS = "enable-node-port";
+
   /** Stands for a ConfigMap that does not exist or cannot be read. */
   public static final CiliumConfigMap UNKNOWN = new CiliumConfigMap(Tree.EMPTY);
+
+  /** Creates a configuration that is the same on all nodes. */
+  public CiliumConfigMap(Tree data) {
+    this(data, List.of());
+  }
 
   /** Reads the ConfigMap in the namespace of the workload named cilium, or else in kube-system. */
   public static CiliumConfigMap read(ClusterAccess cluster, List<Tree> workloads) {
@@ -22,14 +36,42 @@ public record CiliumConfigMap(Tree data) {
             .orElse("kube-system");
     try {
       return new CiliumConfigMap(
-          cluster.get("/api/v1/namespaces/" + namespace + "/configmaps/cilium-config").at("data"));
+          cluster.get("/api/v1/namespaces/" + namespace + "/configmaps/cilium-config").at("data"),
+          overrides(cluster));
     } catch (AccessException e) {
       return UNKNOWN;
     }
   }
 
+  private static List<Tree> overrides(ClusterAccess cluster) {
+    try {
+      return cluster.list("/apis/cilium.io/v2/ciliumnodeconfigs").stream()
+          .map(config -> config.at("spec", "defaults"))
+          .toList();
+    } catch (AccessException e) {
+      // Cilium before 1.16 does not serve this version, and a user may lack the permission.
+      return List.of();
+    }
+  }
+
+  public boolean exists() {
+    return !data.fields().isEmpty();
+  }
+
   public boolean replacesKubeProxy() {
-    return Set.of("true", "strict").contains(data.text("kube-proxy-replacement"));
+    return replaces(data);
+  }
+
+  /** Returns whether Cilium is known not to translate the clients' packets on any node. */
+  public boolean leavesServicesToKubeProxy() {
+    // Up to Cilium 1.18, its node ports also turn on its translation of load balancers.
+    return Set.of("false", "disabled").contains(data.text(REPLACEMENT))
+        && Stream.concat(Stream.of(data), overrides.stream())
+            .noneMatch(config -> replaces(config) || config.text(NODE_PORTS).equals("true"));
+  }
+
+  private static boolean replaces(Tree config) {
+    return Set.of("true", "strict").contains(config.text(REPLACEMENT));
   }
 
   /**

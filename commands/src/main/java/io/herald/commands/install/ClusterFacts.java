@@ -127,6 +127,16 @@ record ClusterFacts(
         .findFirst();
   }
 
+  /** Returns whether some node may need the eBPF program, because nftables cannot pass packets. */
+  boolean needsEbpf() {
+    boolean hasCilium =
+        cilium.exists()
+            || workloads.stream().anyMatch(set -> set.at("metadata").text("name").equals("cilium"));
+    return (hasCilium && !cilium.leavesServicesToKubeProxy())
+        || nodes.stream()
+            .anyMatch(node -> node.at("status", "nodeInfo").text("osImage").startsWith("Talos"));
+  }
+
   boolean hasAddresses() {
     return hasConfigMap || !pools.isEmpty();
   }

@@ -62,7 +62,7 @@ final class ClusterInstaller {
     renderer = new ManifestRenderer(kubectl, source, facts.namespace());
     admission = new AdmissionCheck(kubectl, upgrade);
     writer = new InstallWriter(kubectl, client.cluster(), print);
-    plan = plan(InstallFeatures.of(options, facts.installed()));
+    plan = plan(InstallFeatures.of(options, facts));
   }
 
   /**
@@ -174,7 +174,7 @@ final class ClusterInstaller {
         .forEach(
             cilium ->
                 findings.problem(cilium.subject() + ": " + cilium.message() + "; " + cilium.fix()));
-    if (!plan.features().equals(InstallFeatures.of(options, facts.installed()))) {
+    if (plan.features().rules() != InstallFeatures.of(options, facts).rules()) {
       findings.warning("this version has the node rules only with --spread");
     }
     String namespace = facts.namespace();
@@ -226,8 +226,17 @@ final class ClusterInstaller {
    */
   private boolean checkAdmission(InstallFindings findings) throws IOException {
     boolean inPlace = facts.namespaceObject().isPresent();
-    Optional<String> refusal =
-        refusal(inPlace ? facts.namespace() : "default", upgrade ? SPEAKER : "default");
+    String namespace = inPlace ? facts.namespace() : "default";
+    String account = upgrade ? SPEAKER : "default";
+    InstallPlan wanted = plan;
+    Optional<String> withoutEbpf = dropRefusedEbpf(namespace, account);
+    Optional<String> refusal = refusal(namespace, account);
+    if (upgrade || options.check) {
+      withoutEbpf.ifPresent(findings::warning);
+    } else {
+      // A new installation decides this once it has its own namespace and ServiceAccount.
+      plan = wanted;
+    }
     if (refusal.isEmpty()) {
       admission.unchecked().ifPresent(findings::unchecked);
       return upgrade && admission.unchecked().isEmpty();
@@ -251,6 +260,26 @@ final class ClusterInstaller {
                 ? ""
                 : ". This was tried in namespace default; if Herald's is exempt already, create it and check again"));
     return true;
+  }
+
+  /**
+   * Plans the speakers without the eBPF program if the cluster admits them only without it, and
+   * then returns a warning.
+   */
+  private Optional<String> dropRefusedEbpf(String namespace, String account) throws IOException {
+    if (!plan.features().ebpf()) {
+      return Optional.empty();
+    }
+    InstallFeatures without = plan.features().withEbpf(false);
+    Optional<String> refusal = admission.refusal(plan.daemonSet(), namespace, account);
+    if (refusal.isEmpty() || !isAdmitted(without, namespace, account)) {
+      return Optional.empty();
+    }
+    plan = plan(without);
+    return Optional.of(
+        "the cluster forbids the capability BPF or the volume /sys/fs/bpf, so the speakers run without the eBPF program,"
+            + " and a move cuts connections with Cilium or on Talos: "
+            + refusal.get());
   }
 
   /** Returns why the cluster refuses the planned pods, and what to do about it. */
@@ -289,8 +318,12 @@ final class ClusterInstaller {
   }
 
   private boolean isAdmittedWithoutRules(String namespace, String account) throws IOException {
-    Tree without = plan(plan.features().withRules(InstallFeatures.Rules.OFF)).daemonSet();
-    return admission.refusal(without, namespace, account).isEmpty()
+    return isAdmitted(plan.features().withRules(InstallFeatures.Rules.OFF), namespace, account);
+  }
+
+  private boolean isAdmitted(InstallFeatures features, String namespace, String account)
+      throws IOException {
+    return admission.refusal(plan(features).daemonSet(), namespace, account).isEmpty()
         && admission.unchecked().isEmpty();
   }
 
@@ -366,10 +399,11 @@ final class ClusterInstaller {
   }
 
   /**
-   * Tests admission in Herald's namespace, and drops the node rules if they are optional and
-   * forbidden.
+   * Tests admission in Herald's namespace, and drops the eBPF program and the node rules if they
+   * are optional and forbidden.
    */
   private void requireAdmission() throws IOException {
+    dropRefusedEbpf(facts.namespace(), SPEAKER).ifPresent(text -> print.accept("warning: " + text));
     if (plan.features().rules() == InstallFeatures.Rules.IF_ALLOWED) {
       Optional<String> refusal = admission.refusal(plan.daemonSet(), facts.namespace(), SPEAKER);
       if (refusal.isPresent() && isAdmittedWithoutRules(facts.namespace(), SPEAKER)) {

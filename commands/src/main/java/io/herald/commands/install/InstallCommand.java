@@ -87,6 +87,7 @@ public final class InstallCommand extends Subcommand {
               features,
               askSpeakers(kubeconfig, facts.namespace()),
               facts.cilium().replacesKubeProxy()));
+      InstallSummary.ebpf(features).ifPresent(this::say);
       InstallSummary.result(options, features, facts).forEach(this::say);
     }
   }
@@ -94,7 +95,7 @@ public final class InstallCommand extends Subcommand {
   private void validateRanges(KubectlRunner kubectl) throws IOException {
     if (!options.ranges.isEmpty()) {
       InstallFeatures layer2 =
-          new InstallFeatures(InstallFeatures.Frr.NOWHERE, InstallFeatures.Rules.OFF, false);
+          new InstallFeatures(InstallFeatures.Frr.NOWHERE, InstallFeatures.Rules.OFF, false, false);
       List<String> errors =
           CheckCommand.errorsIn(
               kubectl.file(
@@ -143,8 +144,7 @@ public final class InstallCommand extends Subcommand {
   }
 
   private void export(ClusterFacts facts, ManifestRenderer renderer) throws IOException {
-    InstallPlan plan =
-        InstallPlan.of(options, InstallFeatures.of(options, facts.installed()), facts, renderer);
+    InstallPlan plan = InstallPlan.of(options, InstallFeatures.of(options, facts), facts, renderer);
     out().print(TreeWriter.yamlDocuments(plan.allObjects().stream().map(Tree::fields).toList()));
     out().flush();
     if (!plan.pool().isEmpty() && facts.installed().isEmpty()) {

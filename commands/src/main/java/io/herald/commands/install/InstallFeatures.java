@@ -5,8 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The optional parts of an installation. */
-record InstallFeatures(Frr frr, Rules rules, boolean spread) {
+/**
+ * The optional parts of an installation.
+ *
+ * @param ebpf whether the speakers may load the eBPF program. That is part of the node rules, so it
+ *     is false without them
+ */
+record InstallFeatures(Frr frr, Rules rules, boolean spread, boolean ebpf) {
+
+  InstallFeatures {
+    ebpf &= rules != Rules.OFF;
+  }
 
   /** Where FRR runs. */
   enum Frr {
@@ -24,6 +33,12 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread) {
     IF_ALLOWED
   }
 
+  /** Returns the features to install in a cluster. */
+  static InstallFeatures of(InstallOptions options, ClusterFacts facts) {
+    InstallFeatures features = of(options, facts.installed());
+    return features.withEbpf(features.ebpf || facts.needsEbpf());
+  }
+
   /**
    * Combines the options with the features of the installed DaemonSet. Those are derived from its
    * containers and variables, because the operator may have changed them.
@@ -33,21 +48,29 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread) {
     FeatureVariables variables = FeatureVariables.of(daemonSet);
     Frr frr = frr(options, daemonSet, variables);
     if (Boolean.FALSE.equals(options.nodeRules)) {
-      return new InstallFeatures(frr, Rules.OFF, false);
+      return new InstallFeatures(frr, Rules.OFF, false, false);
     }
     boolean hadSpread = variables.isOn(FeatureVariables.SPREAD);
     boolean hadRules = hadSpread || variables.isOn(FeatureVariables.NODE_RULES);
     boolean spread = options.spread == null ? hadSpread : options.spread;
     if (spread || hadRules || options.nodeRules != null) {
-      return new InstallFeatures(frr, Rules.ON, spread);
+      return new InstallFeatures(frr, Rules.ON, spread, mayLoadEbpf(daemonSet));
     }
     // An upgrade does not turn the node rules on by itself, because they need NET_ADMIN.
-    return new InstallFeatures(frr, installed.isPresent() ? Rules.OFF : Rules.IF_ALLOWED, false);
+    return new InstallFeatures(
+        frr, installed.isPresent() ? Rules.OFF : Rules.IF_ALLOWED, false, false);
   }
 
   /** Returns the features that a DaemonSet has. */
   static InstallFeatures in(Tree daemonSet) {
     return of(new InstallOptions(), Optional.of(daemonSet));
+  }
+
+  private static boolean mayLoadEbpf(Tree daemonSet) {
+    return daemonSet.at("spec", "template", "spec").objects("containers").stream()
+        .filter(container -> container.text("name").equals("speaker"))
+        .anyMatch(
+            speaker -> speaker.at("securityContext", "capabilities").texts("add").contains("BPF"));
   }
 
   private static Frr frr(InstallOptions options, Tree daemonSet, FeatureVariables variables) {
@@ -82,7 +105,11 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread) {
   }
 
   InstallFeatures withRules(Rules other) {
-    return new InstallFeatures(frr, other, spread);
+    return new InstallFeatures(frr, other, spread, ebpf);
+  }
+
+  InstallFeatures withEbpf(boolean other) {
+    return new InstallFeatures(frr, rules, spread, other);
   }
 
   /** Returns whether the component node-rules is needed. The component spread includes it. */
@@ -90,7 +117,7 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread) {
     return rules != Rules.OFF && !spread;
   }
 
-  /** Returns the directory of {@code manifests/} that has these features. */
+  /** Returns the directory of {@code manifests/} that has these features, except {@link #ebpf}. */
   String overlay() {
     List<String> parts = new ArrayList<>();
     if (frr != Frr.NOWHERE) {

@@ -36,6 +36,7 @@ record InstallPlan(
         wanted.needsRulesComponent() && !renderer.hasRulesComponent()
             ? wanted.withRules(InstallFeatures.Rules.OFF)
             : wanted;
+    features = features.withEbpf(features.ebpf() && renderer.hasEbpfComponent());
     Tree manifest = renderer.daemonSet(features);
     List<String> keptOff =
         FeatureVariables.keptOff(

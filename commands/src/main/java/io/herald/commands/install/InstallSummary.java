@@ -1,6 +1,5 @@
 package io.herald.commands.install;
 
-import io.herald.commands.report.NodeRulesNotes;
 import io.herald.model.state.NodeProblems;
 import io.herald.view.SpeakerView;
 import io.herald.view.Speakers;
@@ -20,10 +19,6 @@ final class InstallSummary {
    * @param ciliumForwards whether Cilium's settings say that it replaces kube-proxy
    */
   static String nodeRules(InstallFeatures features, Speakers speakers, boolean ciliumForwards) {
-    if (ciliumForwards || NodeRulesNotes.replacesKubeProxy(speakers)) {
-      return "the node rules are %s; Cilium replaces kube-proxy, so its settings decide whether connections survive when an address moves (docs/cilium.md)"
-          .formatted(features.rules() == InstallFeatures.Rules.OFF ? "off" : "on");
-    }
     if (features.rules() == InstallFeatures.Rules.OFF) {
       return "the node rules are off, so every move of an address cuts its connections, even if its node was only briefly"
           + " unreachable; --node-rules turns them on, and gives the speakers NET_ADMIN";
@@ -45,6 +40,10 @@ final class InstallSummary {
       return "the node rules are on, but cannot keep connections when an address moves, because "
           + limit.get();
     }
+    if (ciliumForwards || features.ebpf()) {
+      // A speaker that has just started may not know yet whether it can run the eBPF program.
+      return "the node rules are on; kubectl herald doctor tells you if connections would not survive a move";
+    }
     boolean confirmed =
         !speakers.all().isEmpty()
             && speakers.all().stream().allMatch(view -> view.document().rings().enabled());
@@ -53,6 +52,15 @@ final class InstallSummary {
             ? ": speakers have NET_ADMIN, and keep TCP connections when an address moves"
             : ", but not every speaker has confirmed that they are loaded; kubectl herald doctor checks that")
         + "; --no-node-rules turns them off";
+  }
+
+  /** Returns a line that names the privileges for the eBPF program, if the speakers have them. */
+  static Optional<String> ebpf(InstallFeatures features) {
+    return features.ebpf()
+        ? Optional.of(
+            "speakers have the capabilities NET_ADMIN and BPF, and the nodes' /sys/fs/bpf, so that they can load the eBPF program"
+                + " that keeps connections with Cilium and on Talos (docs/security.md#permissions); --no-node-rules takes these away")
+        : Optional.empty();
   }
 
   /** Returns the lines that say what works now, and what to try next. */

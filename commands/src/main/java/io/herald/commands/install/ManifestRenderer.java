@@ -40,20 +40,30 @@ final class ManifestRenderer {
 
   /** Returns whether this version can have the node rules without spreading. */
   boolean hasRulesComponent() {
-    return Files.exists(rulesPatch());
+    return Files.exists(patchOf("node-rules"));
   }
 
   /** Returns the speakers' DaemonSet without any edits, and without the installer's marker. */
   Tree daemonSet(InstallFeatures features) throws IOException {
     Tree daemonSet =
         overlay(features).stream().filter(Workload.SPEAKERS::is).findFirst().orElseThrow();
-    if (!features.needsRulesComponent()) {
-      return daemonSet;
+    if (features.needsRulesComponent()) {
+      daemonSet = patched(daemonSet, "node-rules");
     }
-    // The component's patch is applied directly, because Debian 12's kubectl is too old for
-    // kustomize components.
+    return features.ebpf() ? patched(daemonSet, "ebpf") : daemonSet;
+  }
+
+  /** Returns whether this version has the eBPF program. */
+  boolean hasEbpfComponent() {
+    return Files.exists(patchOf("ebpf"));
+  }
+
+  /**
+   * Applies a component's patch directly, because Debian 12's kubectl is too old for components.
+   */
+  private Tree patched(Tree daemonSet, String component) throws IOException {
     String file = kubectl.file(List.of(daemonSet));
-    String patch = Files.readString(rulesPatch());
+    String patch = Files.readString(patchOf(component));
     return Tree.parse(
         kubectl.output("patch", "--local", "-f", file, "--type=json", "-p", patch, "-o", "json"));
   }
@@ -79,8 +89,8 @@ final class ManifestRenderer {
     return groups;
   }
 
-  private Path rulesPatch() {
-    return source.overlays().resolve("components/node-rules/speaker.yaml");
+  private Path patchOf(String component) {
+    return source.overlays().resolve("components/" + component + "/speaker.yaml");
   }
 
   private List<Tree> overlay(InstallFeatures features) throws IOException {

@@ -129,7 +129,55 @@ class InstallChecksTest {
     assertThat(check("")).isEmpty();
     var features = InstallFeatures.of(options(""), Optional.empty());
     assertThat(InstallSummary.nodeRules(features, new Speakers(List.of()), true))
-        .startsWith("the node rules are on; Cilium replaces kube-proxy");
+        .startsWith("the node rules are on; kubectl herald doctor tells you");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # cilium-config | CiliumNodeConfig | workload | system | options | privileged
+          {} | {} | dns | Debian 13 | '' | false
+          {} | {} | dns | Talos (v1.11.0) | '' | true
+          {} | {} | dns | Talos (v1.11.0) | --no-node-rules | false
+          {} | {} | cilium | Debian 13 | '' | true
+          {kube-proxy-replacement: "true"} | {} | dns | Debian 13 | --spread | true
+          {kube-proxy-replacement: "false"} | {debug: "true"} | cilium | Debian 13 | '' | false
+          {kube-proxy-replacement: "false"} | {} | cilium | Talos (v1.11.0) | '' | true
+          {kube-proxy-replacement: "false"} | {kube-proxy-replacement: "true"} | cilium | Debian 13 | '' | true
+          {kube-proxy-replacement: "false", enable-node-port: "true"} | {} | cilium | Debian 13 | '' | true
+          """)
+  void ebpfPrivileges_goOnlyToClustersThatMayNeedThem(
+      String config, String override, String workload, String system, String line, boolean ebpf) {
+    cilium =
+        new CiliumConfigMap(
+            yaml("data: " + config).at("data"), List.of(yaml("data: " + override).at("data")));
+    workloads.add(yaml("metadata: {name: " + workload + "}"));
+    nodes.add(yaml("status: {nodeInfo: {osImage: " + system + "}}"));
+
+    InstallFeatures features = InstallFeatures.of(options(line), facts());
+
+    assertThat(features.ebpf()).isEqualTo(ebpf);
+    assertThat(InstallSummary.ebpf(features).isPresent()).isEqualTo(ebpf);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, NET_ADMIN, Talos, true",
+    "false, NET_ADMIN, Talos, false",
+    "true, NET_ADMIN, Debian, false",
+    "true, BPF, Debian, true"
+  })
+  void upgrade_addsOrKeepsTheEbpfPrivileges_onlyWithTheNodeRules(
+      boolean rules, String capability, String system, boolean ebpf) {
+    speakers.add(
+        daemonSet(
+            "containers: [{name: speaker, env: [{name: %s, value: '%s'}], securityContext: {capabilities: {add: [%s]}}}]"
+                .formatted(FeatureVariables.NODE_RULES, rules, capability)));
+    nodes.add(yaml("status: {nodeInfo: {osImage: " + system + "}}"));
+
+    assertThat(InstallFeatures.of(options(""), facts()).ebpf()).isEqualTo(ebpf);
   }
 
   @Test

@@ -587,6 +587,26 @@ final class ChartTest {
     assertThat(rendered.contains("\n# NOTE: The node rules are off")).isEqualTo(off);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'', false",
+    "--api-versions cilium.io/v2, true",
+    "--api-versions cilium.io/v2 --set speaker.nodeRules.ebpf=false, false",
+    "--api-versions cilium.io/v2 --set speaker.nodeRules.enabled=false, false",
+    "--set speaker.nodeRules.ebpf=true --set speaker.spread.enabled=true, true"
+  })
+  void ebpfPrivileges_areGivenWithCiliumOrOnRequest(String options, boolean given) {
+    var rendered = template(options).orThrow("helm template");
+
+    assertThat(
+            List.of(
+                "- BPF\n",
+                " mountPath: /sys/fs/bpf\n",
+                " path: /sys/fs/bpf\n",
+                "NOTE: The speakers have the capability BPF"))
+        .allSatisfy(text -> assertThat(rendered.contains(text)).as(text).isEqualTo(given));
+  }
+
   /** The notes as {@code helm template} prints them. */
   private static List<String> notes(String options) {
     return template(options)

@@ -36,6 +36,7 @@ final class ManifestFiles {
           "chart",
           "uninstall",
           "components/cert-manager",
+          "components/ebpf",
           "components/node-rules",
           "components/spread");
 
