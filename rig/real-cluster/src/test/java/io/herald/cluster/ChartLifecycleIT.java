@@ -15,11 +15,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Follows the permission to mark pods through Helm's life cycle, on an API server without nodes. It
- * begins with the chart of 0.8.0, which has another name for the permission, and no node rules.
+ * begins with the chart of the last release, which has another name for the permission, and no node
+ * rules.
  */
 @NeedsRoot
 class ChartLifecycleIT {
-  private static final String LAST_RELEASE = "d007cff0";
   private static final String PERMISSION = "herald-dead-endpoints";
 
   @TempDir Path folder;
@@ -81,8 +81,8 @@ class ChartLifecycleIT {
             "sh",
             Checkout.file(".").toString(),
             folder.toString(),
-            LAST_RELEASE)
-        .orThrow("the chart of " + LAST_RELEASE)
+            LastRelease.COMMIT)
+        .orThrow("the chart of " + LastRelease.COMMIT)
         .strip();
   }
 

@@ -42,8 +42,6 @@ class FluxIT {
   private static final String BINDING = "clusterrolebinding/herald-dead-endpoints";
   private static final Path LOGS = Checkout.file("rig/real-cluster/target/logs/FluxIT");
 
-  private static final String LAST_RELEASE = "d007cff0";
-
   /** The objects that "flux bootstrap" creates. The short interval stands in for a webhook. */
   private static final String BOOTSTRAP =
       """
@@ -192,13 +190,13 @@ class FluxIT {
     // The workload brings its own pool, which must not overlap the page's.
     herald.kubectl("delete --ignore-not-found service web later");
     commit(POOL, pool().replace("192.168.1.210", "192.168.1.215"));
-    var image = UpgradeIT.earlierImage(LAST_RELEASE);
+    var image = UpgradeIT.earlierImage();
     terminal.succeed(
         "mkdir earlier && git -C '%s' archive %s | tar -x -C earlier"
-            .formatted(Checkout.file(".").toAbsolutePath(), LAST_RELEASE));
-    publish("0.8.0", "earlier", image);
-    var earlier = release().replace("tag: 1.2.3", "tag: 0.8.0");
-    use(earlier, "0.8.0");
+            .formatted(Checkout.file(".").toAbsolutePath(), LastRelease.COMMIT));
+    publish(LastRelease.VERSION, "earlier", image);
+    var earlier = release().replace("tag: 1.2.3", "tag: " + LastRelease.VERSION);
+    use(earlier, LastRelease.VERSION);
     var targets = Target.ON_LAN.stream().filter(target -> !target.spread()).toList();
     var workload = new Workload(herald.cluster(), herald.api());
     workload.create(targets);
@@ -207,7 +205,7 @@ class FluxIT {
 
     try (var connections = OpenConnections.open(herald.cluster().clientHost(), targets, 5)) {
       use(release(), "1.2.3");
-      use(earlier, "0.8.0");
+      use(earlier, LastRelease.VERSION);
 
       assertThat(connections.end()).isNotEmpty().noneMatch(OpenConnections.Outcome::broken);
     }

@@ -697,12 +697,11 @@ class InstallIT {
         .isEqualTo("overlays/metallb-system-bgp-node-rules");
 
     terminal.succeed(
-        "mkdir previous && git -C '%s' archive cf43331a manifests | tar -xC previous"
-            .formatted(Checkout.file(".")));
-    succeed("bin/install --from previous --image registry.invalid/herald:0.3.0");
+        "mkdir previous && git -C '%s' archive %s manifests | tar -xC previous"
+            .formatted(Checkout.file("."), LastRelease.COMMIT));
+    succeed("bin/install --from previous --image registry.invalid/herald:" + LastRelease.VERSION);
     assertOnlyHerald("metallb-system")
-        .contains("herald-frr:0.3.0")
-        .doesNotContain("HERALD_NODE_RULES_ENABLED");
+        .contains("herald-frr:" + LastRelease.VERSION, "HERALD_NODE_RULES_ENABLED");
     assertThat(kubectl("-n metallb-system get daemonsets -o name")).doesNotContain("frr");
   }
 

@@ -243,12 +243,14 @@ class InstallerIT {
   @Test
   void lastReleasesInstallation_isUpgradedAndRolledBack_withItsEditsAndConnections()
       throws Exception {
-    herald.cluster().load(UpgradeIT.earlierImage("a8156776"));
-    var release = " --image herald:a8156776";
+    herald.cluster().load(UpgradeIT.earlierImage());
+    var release = " --image " + LastRelease.IMAGE;
     terminal.succeed(
-        "mkdir previous && git -C '%s' archive a8156776 bin manifests | tar -xC previous"
-            .formatted(Checkout.file(".").toAbsolutePath()));
-    terminal.succeed("previous/bin/install " + RANGES + release);
+        "mkdir previous && git -C '%s' archive %s bin image manifests pom.xml | tar -xC previous"
+            .formatted(Checkout.file(".").toAbsolutePath(), LastRelease.COMMIT));
+    // The release is not built here, so its script installs with kubectl alone.
+    var previous = "HERALD_INSTALLER=kubectl previous/bin/install ";
+    terminal.succeed(previous + RANGES + release);
     edit();
     var adopted = herald.kubectl("-n herald-system get pods -o name");
 
@@ -257,11 +259,11 @@ class InstallerIT {
           .doesNotContain("overwrites");
       assertThat(herald.kubectl("-n herald-system get pods -o name")).isEqualTo(adopted);
       terminal.succeed("bin/install");
-      assertThat(pods()).doesNotContain("a8156776");
-      terminal.succeed("previous/bin/install" + release);
+      assertThat(pods()).doesNotContain(LastRelease.COMMIT);
+      terminal.succeed(previous + release);
       assertUnbroken(clients);
     }
-    assertEdited("herald:a8156776");
+    assertEdited(LastRelease.IMAGE);
   }
 
   private void edit() {

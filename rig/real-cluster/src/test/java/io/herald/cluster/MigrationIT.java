@@ -203,13 +203,17 @@ class MigrationIT {
     terminal.succeed(
         """
         source bin/.images
-        mkdir -p previous/cluster-bootstrap/target && cd previous
-        git -C '%s' archive cf43331a bin commands/image manifests pom.xml | tar -x
-        ln -s ../rig/real-cluster .
-        name_archive '%s' cluster-bootstrap/target/herald-image.tar herald:0.3.0-dev
-        commands/image/manifests 0.3.0-dev
+        mkdir -p previous/image/target && cd previous
+        git -C '%s' archive %s bin image manifests pom.xml | tar -x
+        ln -s ../rig .
+        name_archive '%s' image/target/herald-image.tar herald:%4$s-dev
+        image/manifests %4$s-dev
         """
-            .formatted(Checkout.file("."), UpgradeIT.earlierImage("cf43331a")));
+            .formatted(
+                Checkout.file("."),
+                LastRelease.COMMIT,
+                UpgradeIT.earlierImage(),
+                LastRelease.VERSION));
     var upgrade = new Manual("docs/upgrade.md");
     var onlySpeaker =
         "[ $(kubectl get daemonsets -A -o name | wc -l) = 1 ]\nkubectl -n metallb-system get daemonset speaker -o jsonpath={.spec} | grep ";
@@ -221,9 +225,9 @@ class MigrationIT {
             "bin/herald check",
             upgrade.script("Before you upgrade").replace("herald-system", "metallb-system"),
             upgrade.script("Go back with bin/install").replace("../previous", "previous"),
-            onlySpeaker + "herald:0.3.0",
+            onlySpeaker + "herald:" + LastRelease.VERSION,
             upgrade.script("Upgrade with bin/install"),
-            onlySpeaker + "-v herald:0.3.0");
+            onlySpeaker + "-v herald:" + LastRelease.VERSION);
     var cluster = herald.cluster();
     // bin/load sends its images to this server.
     try (var orders = ControlServer.start(cluster.folder(), new ClusterOrders(cluster))) {

@@ -28,32 +28,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades from earlier releases to this version and rolls back, each with its own manifests. Both
+ * Upgrades from the last release to this version and rolls back, each with its own manifests. Both
  * versions run side by side during a rollout, while Services have clients. This class runs first,
  * on a cluster that has never had a later version.
  */
 @OnCluster(installed = false)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UpgradeIT {
-  private record Release(String version, String commit) {}
-
-  private static final Release RELEASE_0_1 = new Release("0.1.0", "91a824d9");
-  private static final Release RELEASE_0_2 = new Release("0.2.0", "c4d2f7ad");
-  private static final Release RELEASE_0_3 = new Release("0.3.0", "cf43331a");
-  private static final Release RELEASE_0_4 = new Release("0.4.0", "1d0770fe");
-  private static final Release RELEASE_0_5 = new Release("0.5.0", "256b4623");
-  private static final Release RELEASE_0_6 = new Release("0.6.0", "a8156776");
-  private static final Release LAST_RELEASE = new Release("0.8.0", "d007cff0");
-
-  /** Version 0.2.0 cannot keep its Lease with this delay. */
   private static final Duration WRITE_DELAY = Duration.ofMillis(1200);
 
   private static final Duration NEW_SERVICE_LIMIT = Duration.ofSeconds(60);
@@ -96,10 +81,11 @@ class UpgradeIT {
                 .filter(nodes -> nodes.stream().noneMatch(Workload::hasRules)));
   }
 
-  /** Builds the image of a released commit. */
-  static Path earlierImage(String commit) throws IOException, InterruptedException {
-    // Earlier releases log an error if their connections close slowly while they stop.
+  /** Builds the image of the last release. */
+  static Path earlierImage() throws IOException, InterruptedException {
+    // That release logs an error if its connections close slowly while it stops.
     Invariants.expect("the actor system does not terminate");
+    var commit = LastRelease.COMMIT;
     var known = TestProcess.of("git", "cat-file", "-e", commit).in(Checkout.file(".")).run();
     Prerequisites.require(known.exit() == 0, "the checkout does not reach back to " + commit);
     return Path.of(
@@ -112,42 +98,10 @@ class UpgradeIT {
   }
 
   @Test
-  @Order(1)
-  void rollingUpgrade_andBack_movesNoServiceToAnotherAddressAndLosesNoRequest(@TempDir Path folder)
-      throws Exception {
-    upgradeAndGoBack(RELEASE_0_1, folder);
-  }
-
-  @Test
-  @Order(5)
-  void version04_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
-      throws Exception {
-    upgradeAndGoBack(RELEASE_0_4, folder);
-  }
-
-  @Test
-  @Order(5)
-  void version05_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
-      throws Exception {
-    upgradeAndGoBack(RELEASE_0_5, folder);
-  }
-
-  @Test
-  @Order(5)
-  void version06_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
-      throws Exception {
-    upgradeAndGoBack(RELEASE_0_6, folder);
-  }
-
-  /** Version 0.6.0 places addresses without regard to their pod. */
-  @Test
-  @Order(5)
   void onePod_upgradeAndRollback_cutNoConnection_andMoveNoAddressWithUdpOrAffinity(
       @TempDir Path folder) throws Exception {
     var cluster = herald.cluster();
-    cluster.load(earlierImage(RELEASE_0_6.commit()));
-    var release = releaseManifests(RELEASE_0_6, folder);
-    use(release, "overlays/node-rules");
+    var release = installRelease(folder, "overlays/node-rules");
     herald.pool("192.168.1.208/28", "'fd00:192:168:1::210/124'");
     herald.apply(OnePod.manifest(cluster.nodes()));
     var application = new OnePod(herald.api(), cluster.nodes());
@@ -191,28 +145,10 @@ class UpgradeIT {
   }
 
   @Test
-  @Order(6)
-  @Tag("gate")
-  void lastRelease_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
-      throws Exception {
-    upgradeAndGoBack(LAST_RELEASE, folder);
-  }
-
-  @Test
-  @Order(3)
-  void version03_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
-      throws Exception {
-    upgradeAndGoBack(RELEASE_0_3, folder);
-  }
-
-  @Test
-  @Order(4)
   void releaseWithoutTheNodeRules_isUpgraded_getsTheNodeRules_andIsRestored(@TempDir Path folder)
       throws Exception {
-    herald.cluster().load(earlierImage(RELEASE_0_3.commit()));
-    var release = releaseManifests(RELEASE_0_3, folder);
+    var release = installRelease(folder, "base");
     var targets = Target.ON_LAN.stream().filter(target -> !target.spread()).toList();
-    use(release, "base");
     var workload = new Workload(herald.cluster(), herald.api());
     workload.create(targets);
     workload.awaitHealthy(targets);
@@ -233,13 +169,13 @@ class UpgradeIT {
     }
   }
 
-  private void upgradeAndGoBack(Release earlier, Path folder) throws Exception {
-    herald.cluster().load(earlierImage(earlier.commit()));
-    var release = releaseManifests(earlier, folder);
-    use(release, "overlays/spread");
+  @Test
+  @Tag("gate")
+  void lastRelease_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
+      throws Exception {
+    var release = installRelease(folder, "overlays/spread");
     var workload = new Workload(herald.cluster(), herald.api());
     workload.create(SPREAD);
-    // Version 0.1.0 ignores the annotation, so there the MAC address changes in each direction.
     herald.kubectl("annotate service local-spread herald.io/virtual-mac=true");
     // The other Services must not take the addresses that this one requests.
     var spreadAddress = herald.awaitAddresses("local-spread", 2).get(0);
@@ -291,12 +227,9 @@ class UpgradeIT {
   }
 
   @Test
-  @Order(2)
   void slowWrites_rollingUpgrade_andBack_keepTheServicesAnswering(@TempDir Path folder)
       throws Exception {
-    herald.cluster().load(earlierImage(RELEASE_0_2.commit()));
-    var release = releaseManifests(RELEASE_0_2, folder);
-    use(release, "base");
+    var release = installRelease(folder, "base");
     herald.pool("192.168.1.210-192.168.1.219");
     herald.web("web", 3);
     var address = herald.awaitAddress("web");
@@ -317,7 +250,6 @@ class UpgradeIT {
     var before = addresses();
     rollOut("the rollback", release, address, softly);
 
-    // The earlier release allocates only while writes are fast.
     herald.cluster().writes().endDelay();
     herald.service("rolled-back", "web");
     herald.awaitPage(herald.awaitAddress("rolled-back"));
@@ -347,17 +279,17 @@ class UpgradeIT {
     softly.assertThat(herald.addresses("web")).as("after %s", name).containsExactly(address);
   }
 
-  /** The release's own manifests, changed only to name the image that this test has built. */
-  private static Manifests releaseManifests(Release release, Path folder)
+  /** Installs the release's own manifests, changed only to name the image that this test built. */
+  private Manifests installRelease(Path folder, String variant)
       throws IOException, InterruptedException {
-
+    herald.cluster().load(earlierImage());
     TestProcess.of(
             "bash",
             "-o",
             "pipefail",
             "-c",
             "git archive $0 manifests | tar -x -C \"$1\"",
-            release.commit(),
+            LastRelease.COMMIT,
             folder.toString())
         .in(Checkout.file("."))
         .run()
@@ -365,21 +297,25 @@ class UpgradeIT {
     var manifests = folder.resolve("manifests");
     var daemonSet = manifests.resolve("base/daemonset.yaml");
     var text = Files.readString(daemonSet);
-    var image = "image: herald:" + release.version();
+    var image = "image: herald:" + LastRelease.VERSION;
     assertThat(text).contains(image);
-    Files.writeString(daemonSet, text.replace(image, "image: herald:" + release.commit()));
-    return new Manifests(manifests, manifests);
+    Files.writeString(daemonSet, text.replace(image, "image: " + LastRelease.IMAGE));
+    var release = new Manifests(manifests, manifests);
+    apply(release, variant);
+    return release;
+  }
+
+  private void use(Manifests manifests, String variant) {
+    herald.cluster().skipUpdateTrials();
+    apply(manifests, variant);
   }
 
   /** The admission policy comes before the permission that it restricts. */
-  private void use(Manifests manifests, String variant) {
+  private void apply(Manifests manifests, String variant) {
     var speakers = manifests.speakers().resolve(variant).toString();
     if (manifests.equals(THIS_VERSION)) {
-      herald.cluster().skipUpdateTrials();
       herald.applyManifests(speakers);
     } else {
-      // Earlier releases do not know that setting.
-      herald.api().delete(SETTINGS);
       herald.kubectl("apply -k " + speakers);
     }
     herald.kubectl("apply -k " + manifests.policy().resolve("dead-endpoints/policy"));

@@ -27,13 +27,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Installs version 0.8.0 with BGP and spreading, and upgrades it with the commands of
+ * Installs the last release with BGP and spreading, and upgrades it with the commands of
  * docs/upgrade.md while clients are connected. It then goes back in the same way.
  */
 @OnCluster(installed = false, nodes = 2)
 @LongRunning
 class UpgradePageIT {
-  private static final String COMMIT = "d007cff0";
   private static final Manual PAGE = new Manual("docs/upgrade.md");
 
   /** Spread addresses: two on layer 2, and one behind the router. */
@@ -55,9 +54,9 @@ class UpgradePageIT {
       mkdir -p ../previous/image/target && cd ../previous
       git -C '%s' archive %s bin image docs manifests CHANGELOG.md pom.xml | tar -x
       ln -s ../herald/rig . && ln -sf ../../herald/bin/cluster bin/
-      name_archive '%s' image/target/herald-image.tar herald:0.8.0-dev
-      name_archive '%s' image/target/herald-frr-image.tar herald-frr:0.8.0
-      image/manifests 0.8.0-dev
+      name_archive '%s' image/target/herald-image.tar herald:%5$s-dev
+      name_archive '%s' image/target/herald-frr-image.tar herald-frr:%5$s
+      image/manifests %5$s-dev
       ln -sf /bin/true image/commands
       ln -sf /bin/true image/sbom
       """;
@@ -103,15 +102,16 @@ class UpgradePageIT {
         PAGE.script("Upgrade with Helm"),
         "helm rollback herald -n herald-system"),
     RELEASE_SCRIPT(
-        "bin/install --bgp --spread --image registry.example/team/herald:0.8.0",
+        "bin/install --bgp --spread --image registry.example/team/herald:" + LastRelease.VERSION,
         "bin/install --image registry.example/team/herald:1.2.3",
-        "bin/install --from ../previous --image registry.example/team/herald:0.8.0"),
+        "bin/install --from ../previous --image registry.example/team/herald:"
+            + LastRelease.VERSION),
     RELEASE_KUBECTL(
         "kubectl apply -f herald-bgp-spread.yaml",
         new Manual("docs/releases.md").script("Upgrade a release with kubectl"),
         "kubectl apply -f ../previous/$(sh installed-overlay --file) -f ../previous/keep-pools.yaml -f ../previous/withdraw-dead-endpoints.yaml"),
     RELEASE_HELM(
-        HELM_INSTALL + "herald-0.8.0.tgz",
+        HELM_INSTALL + "herald-" + LastRelease.VERSION + ".tgz",
         new Manual("docs/releases.md").script("Upgrade a release with Helm"),
         "helm rollback herald -n herald-system");
 
@@ -162,7 +162,11 @@ class UpgradePageIT {
     terminal = Terminal.inCopy(cluster, folder.resolve("herald")).withHelm();
     terminal.succeed(
         PREVIOUS.formatted(
-            Checkout.file("."), COMMIT, UpgradeIT.earlierImage(COMMIT), TestCluster.FRR_IMAGE));
+            Checkout.file("."),
+            LastRelease.COMMIT,
+            UpgradeIT.earlierImage(),
+            TestCluster.FRR_IMAGE,
+            LastRelease.VERSION));
     registry = new LoopbackRegistry(folder);
     herald.uninstall();
   }
@@ -196,7 +200,7 @@ class UpgradePageIT {
       type(way, "cd ../previous && " + way.install);
       createServices();
       var before = images();
-      assertThat(before).allMatch(image -> image.contains(":0.8.0"));
+      assertThat(before).allMatch(image -> image.contains(":" + LastRelease.VERSION));
 
       follow(way, "upgrade", way.upgrade);
       // The images are compared as sets, because the number of FRR's containers depends on the
@@ -222,7 +226,9 @@ class UpgradePageIT {
   private void releaseBothVersions() throws IOException {
     terminal.succeed(
         registry.adapt(
-            "../previous/bin/release 0.8.0 --built --registry registry.example/team"
+            "../previous/bin/release "
+                + LastRelease.VERSION
+                + " --built --registry registry.example/team"
                 + " --to \"$PWD/target/previous\""));
     registry.release(terminal);
     for (var release : List.of("previous", "release")) {

@@ -1,6 +1,7 @@
 package io.herald.cluster.trouble;
 
 import io.herald.cluster.ImageArchive;
+import io.herald.cluster.LastRelease;
 import io.herald.cluster.Network;
 import io.herald.cluster.week.Change;
 import io.herald.lab.Checkout;
@@ -52,9 +53,6 @@ import picocli.CommandLine.Option;
           + " Exit status 0 when none broke, 1 when one did."
     })
 public final class TroubleCommand implements Callable<Integer> {
-  /** The commit of version 0.3.0, to which the speakers go back in a rollback. */
-  private static final String RELEASE = "cf43331a";
-
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
 
   /** A step is slow if it takes longer than the limit divided by this number. */
@@ -324,7 +322,7 @@ public final class TroubleCommand implements Callable<Integer> {
         : new FaultRun(
             startCluster(),
             Duration.ofSeconds(limit),
-            "herald:" + RELEASE,
+            LastRelease.IMAGE,
             number -> Step.of(seed, number, nodes, possible(), resets));
   }
 
@@ -339,7 +337,7 @@ public final class TroubleCommand implements Callable<Integer> {
     var images = new ArrayList<Path>();
     images.add(image());
     if (possible().contains(Trouble.EARLIER)) {
-      images.add(ImageArchive.ofCommit(RELEASE));
+      images.add(ImageArchive.ofCommit(LastRelease.COMMIT));
     }
     return RealTroubledCluster.start(nodes, clusterNetwork, images);
   }
