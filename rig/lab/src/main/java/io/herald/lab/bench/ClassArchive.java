@@ -49,16 +49,6 @@ public final class ClassArchive {
     }
   }
 
-  /** Whether a process has mapped the archive. The JVM silently ignores one that does not match. */
-  public static boolean isUsedBy(long pid) {
-    try {
-      return Files.readString(Path.of("/proc", Long.toString(pid), "maps"))
-          .contains(ARCHIVE.getFileName().toString());
-    } catch (IOException e) {
-      throw new LabException("process " + pid + " is gone", e);
-    }
-  }
-
   private static FileTime newestJar() throws IOException {
     var newest = Files.getLastModifiedTime(JAR);
     try (var jars = Files.newDirectoryStream(TARGET.resolve("lib"))) {

@@ -218,11 +218,6 @@ public final class BgpRouter {
     return events.count();
   }
 
-  /** Waits until the routes have changed more than {@code known} times. */
-  public void awaitRouteChange(long known, Duration limit) {
-    events.await(known, limit);
-  }
-
   /**
    * Waits until the router's kernel forwards a prefix to the expected next hops.
    *

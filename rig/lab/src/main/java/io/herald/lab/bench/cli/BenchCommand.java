@@ -1,16 +1,10 @@
 package io.herald.lab.bench.cli;
 
 import io.herald.lab.bench.Autogrouping;
-import io.herald.lab.bench.allocator.AllocatorCommand;
-import io.herald.lab.bench.bgp.BgpCommand;
 import io.herald.lab.bench.classes.ClassListCommand;
 import io.herald.lab.bench.cluster.ClusterBenchCommand;
 import io.herald.lab.bench.failover.FailoverCommand;
-import io.herald.lab.bench.fewspeakers.FewSpeakersCommand;
-import io.herald.lab.bench.heartbeats.HeartbeatsCommand;
-import io.herald.lab.bench.latency.LatencyCommand;
 import io.herald.lab.bench.peers.PeersCommand;
-import io.herald.lab.bench.speakers.FootprintCommand;
 import io.herald.lab.bench.speakers.SpeakersCommand;
 import io.herald.lab.network.LabException;
 import picocli.CommandLine;
@@ -21,15 +15,9 @@ import picocli.CommandLine.Command;
     name = "bench",
     mixinStandardHelpOptions = true,
     subcommands = {
-      LatencyCommand.class,
       FailoverCommand.class,
-      BgpCommand.class,
       SpeakersCommand.class,
-      FewSpeakersCommand.class,
-      FootprintCommand.class,
       PeersCommand.class,
-      HeartbeatsCommand.class,
-      AllocatorCommand.class,
       ClusterBenchCommand.class,
       ClassListCommand.class
     },

@@ -1,6 +1,6 @@
 /**
  * {@code bin/bench speakers}: how Herald behaves, and what it costs, as the number of speakers
- * grows. {@code bin/bench footprint} measures the same costs as the number of addresses grows.
+ * grows.
  *
  * <p>Each case is a record with the figures of one run, and a method that measures them in a {@link
  * io.herald.lab.bench.speakers.SpeakerLab}.
