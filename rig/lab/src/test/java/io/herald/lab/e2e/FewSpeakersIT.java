@@ -2,7 +2,6 @@ package io.herald.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.lab.bench.fewspeakers.FewSpeakers;
 import io.herald.model.testing.NeedsRoot;
 import io.herald.model.testing.TimeBounds;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.herald.lab.bench.fewspeakers;
+package io.herald.lab.e2e;
 
 import io.herald.lab.DaemonSetPods;
 import io.herald.lab.Lab;
