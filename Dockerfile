@@ -20,7 +20,7 @@ RUN bin/image --untried $IMAGE_OPTIONS
 
 # This stage packs the build's results into /built.tar, which bin/image copies from the container to the checkout.
 FROM build AS archives
-RUN tar --ignore-failed-read -cf /built.tar image/target/*.tar cluster-bootstrap/target/*.tar target/manifests \
+RUN tar --ignore-failed-read -cf /built.tar image/target/*.tar target/manifests \
     commands/target/herald.jar commands/target/lib commands/target/bom.json
 
 # This stage fails if the files were built for another architecture than the container engine's platform, because the engine

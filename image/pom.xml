@@ -172,21 +172,6 @@
                   </target>
                 </configuration>
               </execution>
-              <!-- This runs after Jib, because Maven runs the plugins of one phase in the order of this file. -->
-              <execution>
-                <id>link-archive</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <exec executable="${project.basedir}/link-archive" failonerror="true">
-                      <arg value="${image.tar}"/>
-                    </exec>
-                  </target>
-                </configuration>
-              </execution>
             </executions>
           </plugin>
         </plugins>
