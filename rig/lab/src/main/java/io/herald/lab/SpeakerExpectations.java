@@ -61,18 +61,11 @@ public class SpeakerExpectations {
    */
   public static String ask(Node node, String path) {
     try {
-      var answer = ask(node, "127.0.0.1", path);
-      // Version 0.0.2 listens only on the cluster address, and accepts requests from its own node.
-      return answer.isEmpty() ? ask(node, node.host().clusterAddresses().ipv4(), path) : answer;
+      return Pages.get(node.host().namespace(), "http://127.0.0.1:8558" + path, GET_LIMIT);
     } catch (LabException e) {
       // The node is powered off.
       return "";
     }
-  }
-
-  private static String ask(Node node, String address, String path) {
-    var url = "http://" + address + ":8558" + path;
-    return Pages.get(node.host().namespace(), url, GET_LIMIT);
   }
 
   /**

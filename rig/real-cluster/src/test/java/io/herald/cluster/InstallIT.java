@@ -522,7 +522,6 @@ class InstallIT {
         .contains("/k8s/clusters/a", "herald-keep-pools");
   }
 
-  /** Version 0.6.0 undoes an upgrade with {@code kubectl replace}. */
   @Test
   @Order(4)
   void install_afterKubectlReplace_keepsWhatTheOperatorHasAdded() {
