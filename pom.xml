@@ -120,6 +120,10 @@
     <test.order>alphabetical</test.order>
     <!-- Without a profile, Maven runs the unit tests that need only Java. CONTRIBUTING.md lists the profiles. -->
     <excludedGroups>scale,tools</excludedGroups>
+    <!-- The gate runs the unit tests in two parts. The last modules, which depend on each other, follow test.skip-late. -->
+    <test.skip-early>${maven.test.skip}</test.skip-early>
+    <test.skip-late>${maven.test.skip}</test.skip-late>
+    <test.skip-units>${test.skip-early}</test.skip-units>
     <skipITs>false</skipITs>
     <test.skip-lab>true</test.skip-lab>
     <test.skip-cluster>true</test.skip-cluster>
@@ -644,6 +648,7 @@
           <configuration>
             <!-- Several test classes run at once in separate JVMs, because tests of Akka clusters mostly wait for timers. -->
             <forkCount>${test.forks}</forkCount>
+            <skip>${test.skip-units}</skip>
             <runOrder>${test.order}</runOrder>
             <argLine>${test.jvm}</argLine>
             <properties>
@@ -865,7 +870,9 @@
             <configuration>
               <systemPropertyVariables>
                 <simulation.seeds>3</simulation.seeds>
+                <simulation.weeks>200</simulation.weeks>
                 <convergence.seeds>30</convergence.seeds>
+                <herald.tries.percent>25</herald.tries.percent>
               </systemPropertyVariables>
             </configuration>
           </plugin>

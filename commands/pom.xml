@@ -13,6 +13,7 @@
   <description>The command line and the installer.</description>
 
   <properties>
+    <test.skip-units>${test.skip-late}</test.skip-units>
     <test.forks>2</test.forks>
   </properties>
 

@@ -13,6 +13,7 @@
   <description>The recipes of the container images, and the tools that they run. None of these classes is part of an image.</description>
 
   <properties>
+    <test.skip-units>${test.skip-late}</test.skip-units>
     <test.forks>1</test.forks>
   </properties>
 

@@ -13,6 +13,10 @@
   <artifactId>herald-lab</artifactId>
   <description>A small network on one machine, for the demo, the end-to-end tests and the benchmarks.</description>
 
+  <properties>
+    <test.skip-units>${test.skip-late}</test.skip-units>
+  </properties>
+
   <dependencies>
     <!-- protobuf-java must come first on the class path. The manifest of herald.jar adds protobuf-javalite, which has the
          same packages. -->

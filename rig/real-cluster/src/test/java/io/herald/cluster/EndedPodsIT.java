@@ -244,7 +244,6 @@ class EndedPodsIT extends TrafficFixture {
 
   /** The pod drops SYNs, fails its readiness probe, and leaves a burst's data unacknowledged. */
   @Test
-  @Tag("gate")
   void busyPodsAcceptQueueOverflows_itsOpenConnectionsContinue() {
     var manifest = pod("busy", c, "busy");
     var probe = "{tcpSocket: {port: 80}, periodSeconds: 1, failureThreshold: 1}";

@@ -90,6 +90,13 @@ class InstallerIT {
 
   @Test
   @Tag("gate")
+  void install_withRanges_servesAService() {
+    assertThat(terminal.succeed("bin/install " + RANGES)).contains("keep TCP connections");
+
+    assertAServiceAnswers();
+  }
+
+  @Test
   @ExpectedFaults(ExpectedFaults.EXIT)
   void edits_surviveAFailedUpgrade_andTheNextRun() {
     terminal.succeed("bin/install " + RANGES);

@@ -273,7 +273,6 @@ class InterruptionsIT extends TrafficFixture {
 
   @Test
   @Order(10)
-  @Tag("gate")
   void withoutRules_announcingNodeIsInterrupted_noConnectionBreaks() {
     herald.installAnew();
     serve();

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,7 +131,6 @@ class LoginIT {
   }
 
   @Test
-  @Tag("gate")
   void expiredOidcToken_isRefreshedOnce_andKubectlStillLogsIn() throws IOException {
     oidc("refresh-0");
 

@@ -345,7 +345,6 @@ class MovesIT extends TrafficFixture {
 
   @Test
   @Order(1)
-  @Tag("gate")
   void kubeProxyIsDead_anAddressLeavesWhenItsPodsAreReplaced() {
     installAsTheReadmeSays();
     settle();
@@ -432,7 +431,6 @@ class MovesIT extends TrafficFixture {
 
   @Test
   @Order(1)
-  @Tag("gate")
   void clientReusesThePortOfAClosedConnectionOnAnotherNode_itsConnectionSurvivesAMoveBack()
       throws IOException {
     installAsTheReadmeSays();

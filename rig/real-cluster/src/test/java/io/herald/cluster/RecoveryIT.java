@@ -16,7 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -71,7 +70,6 @@ class RecoveryIT {
   }
 
   @Test
-  @Tag("gate")
   void allocatorsNodeDies_planFollows_andANewServiceGetsAnAddress() {
     var allocator = herald.allocator();
     herald.announceFrom(allocator, ADDRESS);

@@ -164,11 +164,13 @@ class TestScriptTest {
     assertThat(uncheckedClass).doesNotExist();
     assertThat(result.log())
         .contains("pre-integration-test", "gate,built,cluster", "gate,built,lab")
+        .contains("built test -Dtest.skip-late", "built test -Dtest.skip-early")
         .doesNotContain("unchecked");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pre-integration-test", "built test", "built,cluster", "built,lab"})
+  @ValueSource(
+      strings = {"pre-integration-test", "skip-late", "skip-early", "built,cluster", "built,lab"})
   void gate_failsWithAnyOfItsParts(String argument) throws Exception {
     program("programs/mvn", "case \"$*\" in *'" + argument + "'*) exit 3; esac");
 
