@@ -255,8 +255,7 @@ groups:
             The speaker has been failing for four minutes. Other nodes answer for its addresses, if they are eligible. Run `kubectl
             herald doctor` to learn why it is down. If an update is the cause, run `kubectl herald undo` before any node restarts. A
             normal rolling update or a drain does not raise this alert. It ends when the speaker has run for two minutes. If the
-            node has no speaker pod, the alert ends after ten minutes, but `doctor` still reports the node. With speakers up to
-            version 0.5.0, it also ends if the pod is pending.
+            node has no speaker pod, the alert ends after ten minutes, but `doctor` still reports the node.
       - alert: HeraldUpdateStopped
         # The expression works like that of HeraldSpeakerDown. Its ranges of 2 minutes bridge the times in which a crashing pod is
         # ready, or another speaker takes over the reporting.
@@ -272,8 +271,7 @@ groups:
           description: >-
             The update has been waiting for this node for seven minutes. Run `kubectl herald undo` before any node or kubelet
             restarts, because Kubernetes then replaces that node's working speaker too. Run `kubectl herald doctor` to learn why the
-            update has stopped. A normal rolling update or a drain does not raise this alert. Speakers up to version 0.5.0 never
-            raise it.
+            update has stopped. A normal rolling update or a drain does not raise this alert.
           manual: docs/upgrade.md#undo-a-stopped-update
       - alert: HeraldNodeDown
         expr: max by (failed_node) (herald_speaker_missing{cause="node"})

@@ -22,7 +22,7 @@ spec:
     - name: a-speaker
       expression: request.userInfo.username == 'system:serviceaccount:' + params.metadata.namespace + ':speaker'
   variables:
-    # This list holds the allocator's node. It is empty, which allows all writes, if an older release does not publish it.
+    # This list holds the allocator's node. It is empty, which allows all writes, until an allocator has published it.
     - name: allocating
       expression: >-
         has(params.status) && has(params.status.conditions) ?

@@ -30,7 +30,6 @@ public final class SettingsReference {
       `akka`. `kubectl herald doctor` reports unknown and ineffective variables.
 
       A renamed setting still accepts its former name. If one source has both names, the new name wins.
-      Speakers of 0.7.0 and earlier know only the former names.
       """;
 
   private static final String ADVANCED = "advanced";
