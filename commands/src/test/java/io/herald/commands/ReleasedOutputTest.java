@@ -21,19 +21,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares the exit statuses and the JSON of {@code status} and {@code doctor} with what the
- * classes of version 0.4.0 produced. Scripts depend on them, so only new fields are allowed.
+ * classes of version 0.8.0 produced. Scripts depend on them, so only new fields are allowed.
  */
 @Tag("io")
 class ReleasedOutputTest {
 
-  private static final Path RECORDED = Path.of("src/test/resources/output-0.4.0.txt");
+  private static final Path RECORDED = Path.of("src/test/resources/released-output.txt");
 
   /** The wording of these fields can change. */
   private static final Set<String> PROSE = Set.of("reason", "fix", "problem", "replies");
 
   private static final String SPEAKER =
       """
-      {"speaker": {"version": "0.4.0"}, "rings": {"enabled": true}, "speakers": [{"node": "n%1$d", "lane": "192.168.1.%1$d:7946#1",
+      {"speaker": {"version": "0.8.0"}, "rings": {"enabled": true}, "speakers": [{"node": "n%1$d", "lane": "192.168.1.%1$d:7946#1",
         "forwarding": "works", "kubeProxy": "%2$s"}],
        "plan": {"version": {"term": 1}, "assignments": [{"address": "192.168.1.210", "epoch": 1,
         "services": ["default/web"], "candidates": [{"node": "n1"}]}]}%3$s}
@@ -94,7 +94,7 @@ class ReleasedOutputTest {
             "pods/" + node,
             """
             metadata: {name: %1$s, namespace: herald-system}
-            spec: {nodeName: %1$s, containers: [{name: speaker, image: 'herald:0.4.0'}]}
+            spec: {nodeName: %1$s, containers: [{name: speaker, image: 'herald:0.8.0'}]}
             status: {conditions: [{type: Ready, status: '%2$s'}], containerStatuses: [{name: speaker, state: {%3$s}}]}
             """
                 .formatted(
