@@ -19,8 +19,3 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
-  # On a node with Cilium, the speaker reads whether Cilium replaces kube-proxy, and whether connections survive a move.
-  - apiGroups: [""]
-    resources: [configmaps]
-    resourceNames: [cilium-config]
-    verbs: [get]

@@ -28,10 +28,6 @@ public final class ReportedChecks {
 
   private static final int MAX_NAMED = 5;
 
-  private static final String CILIUM_ADVICE =
-      " With Cilium's settings loadBalancer.mode=dsr and loadBalancer.algorithm=maglev, most"
-          + " connections survive a move (docs/cilium.md).";
-
   private final SortedMap<String, CheckReport> reports = new TreeMap<>();
 
   /** The nodes whose probes Cilium seems to drop, which another note reports. */
@@ -60,7 +56,7 @@ public final class ReportedChecks {
   /**
    * Returns a note for the user if the forwarding check cannot tell whether some nodes forward
    * traffic. This is a note and not a problem, because it is normal in some clusters, such as those
-   * with one node. Where Cilium replaces kube-proxy, {@link #dataPlaneNotes} says so instead.
+   * with one node. Where Cilium replaces kube-proxy, {@link #dataPlaneLimits} says so instead.
    */
   public Optional<String> note() {
     List<String> unknown =
@@ -104,35 +100,29 @@ public final class ReportedChecks {
             .formatted(proxy.title(), proxy.healthPort()));
   }
 
-  /** Returns whether any node has this data plane. */
-  public boolean uses(DataPlane plane) {
-    return reports.keySet().stream().anyMatch(node -> dataPlane(node) == plane);
-  }
-
   public DataPlane dataPlane(String node) {
     return DataPlane.of(reports.getOrDefault(node, CheckReport.NONE), reports.values());
   }
 
   /**
-   * Returns a note for each eBPF data plane in the cluster, with the features that it prevents or
-   * may prevent.
+   * Describes each eBPF data plane in the cluster, with the features that it prevents or may
+   * prevent. The texts begin in lower case.
    */
-  public List<String> dataPlaneNotes() {
+  public List<String> dataPlaneLimits() {
     return reports.keySet().stream()
         .map(this::dataPlane)
         .distinct()
         .filter(plane -> plane == DataPlane.CALICO_EBPF || plane.replacesKubeProxy())
         .map(
             plane ->
-                "Note: the data plane is %s (docs/limits.md#data-planes).%s%s%s"
+                "the data plane is %s (docs/limits.md#data-planes).%s%s"
                     .formatted(
                         plane.title(),
                         features(plane, Support.NO, "These features are off"),
                         features(
                             plane,
                             Support.MAYBE,
-                            "These features may not work, so Herald does not rely on them"),
-                        plane == DataPlane.CILIUM ? CILIUM_ADVICE : ""))
+                            "These features may not work, so Herald does not rely on them")))
         .toList();
   }
 

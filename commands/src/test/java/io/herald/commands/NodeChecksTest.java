@@ -214,10 +214,14 @@ class NodeChecksTest {
       delimiter = '|',
       textBlock =
           """
-          absent  | true  | an eBPF data plane replaces kube-proxy | false | Cilium
-          absent  | false | ''                                     | false | Cilium
-          healthy | true  | the kernel has no module nft_dup_ipv4  | false | the kernel of n1, n2 has no module
-          healthy | true  | ''                                     | true  | from n1, n2 come back, so Cilium
+          absent  | true  | an eBPF data plane replaces kube-proxy | false | the eBPF program does not run. Upgrade Herald
+          absent  | true  | an eBPF data plane replaces kube-proxy; the eBPF program needs Linux 6.6 | false | On n1, n2, takeovers wait, and moving an address cuts its connections, because the eBPF program needs Linux 6.6. Upgrade the kernel
+          absent  | true  | '' | false | These features are off: Skipping dead
+          absent  | true  | '' | true  | Cilium may take the packets before the eBPF program
+          absent  | false | '' | false | The node rules are off
+          healthy | true  | the kernel has no module nft_dup_ipv4 | false | the kernel of n1, n2 has no module
+          healthy | true  | the kernel has no module nft_dup_ipv4; the eBPF program needs the capability BPF | false | Give the speakers the capability BPF
+          healthy | true  | '' | true  | from n1, n2 come back, so Cilium
           """)
   void limitOfTheCluster_isOneNote_andNoWarning(
       String kubeProxy, boolean enabled, String reason, boolean dropped, String note)
@@ -231,7 +235,9 @@ class NodeChecksTest {
     checked("n2", "works", kubeProxy, rings, ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
 
     assertThat(herald("doctor", "--strict")).as(out).isZero();
-    assertThat(out).containsOnlyOnce("Note:").contains(note);
+    assertThat(out).containsOnlyOnce("Note:");
+    assertThat(out.replaceAll("\\s+", " ")).contains(note);
+    assertThat(out.contains("cuts")).isEqualTo(!enabled || dropped || !reason.isEmpty());
   }
 
   @Test

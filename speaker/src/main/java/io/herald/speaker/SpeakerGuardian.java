@@ -31,14 +31,12 @@ import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.probe.KubeProxyHealth;
 import io.herald.health.probe.KubeletClient;
-import io.herald.kubernetes.CiliumConfig;
 import io.herald.kubernetes.ServiceLookup;
 import io.herald.kubernetes.endpoints.ApiPodWithdrawal;
 import io.herald.model.api.EventReason;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
-import io.herald.model.report.CiliumReport;
 import io.herald.model.state.StateDocument.UnreachableMember;
 import io.herald.model.state.StateSection;
 import io.herald.packets.capture.PolledCaptures;
@@ -68,7 +66,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The root actor of a speaker's actor system, which starts Herald's other actors and connects them
@@ -247,8 +244,7 @@ public final class SpeakerGuardian {
                 components.wire().orElseThrow().probeWire(),
                 KubeProxyHealth.onNode(
                         components.heartbeat().local().getAddress(),
-                        settings.nodeRules().assumeKubeProxy(),
-                        ciliumMode())
+                        settings.nodeRules().assumeKubeProxy())
                     ::check,
                 () ->
                     components
@@ -280,12 +276,6 @@ public final class SpeakerGuardian {
                 replyTo -> new NodeChecks.TestService(service, address, replyTo),
                 TEST_TIMEOUT,
                 system.scheduler()));
-  }
-
-  private Supplier<CiliumReport.Mode> ciliumMode() {
-    return settings.kubernetes().enabled()
-        ? new CiliumConfig(AllocatorWiring.kubernetesSettings(settings))::mode
-        : () -> CiliumReport.Mode.UNKNOWN;
   }
 
   private ActorRef<NodeFailureDetector.Command> startNodeFailureDetector(ClaimSender claimSender) {

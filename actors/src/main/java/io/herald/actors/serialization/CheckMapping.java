@@ -10,9 +10,7 @@ import io.herald.model.plan.ProbeTarget.Role;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
-import io.herald.model.report.CiliumReport;
-import io.herald.model.report.CiliumReport.Agent;
-import io.herald.model.report.CiliumReport.Mode;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
 import io.herald.model.report.UnansweredPort;
@@ -52,11 +50,8 @@ final class CheckMapping {
           DataPlane.CILIUM,
           DataPlane.CILIUM_AND_KUBE_PROXY);
 
-  private static final List<Mode> CILIUM_MODES =
-      List.of(Mode.UNKNOWN, Mode.BESIDE_KUBE_PROXY, Mode.REPLACES_KUBE_PROXY, Mode.DSR_WITH_MAGLEV);
-
-  private static final List<Agent> CILIUM_AGENTS =
-      List.of(Agent.UNKNOWN, Agent.HEALTHY, Agent.DOWN, Agent.STARTING);
+  private static final List<CiliumAgent> CILIUM_AGENTS =
+      List.of(CiliumAgent.UNKNOWN, CiliumAgent.HEALTHY, CiliumAgent.DOWN, CiliumAgent.STARTING);
 
   private CheckMapping() {}
 
@@ -104,8 +99,7 @@ final class CheckMapping {
             .setResultValue(RESULTS.indexOf(report.result()))
             .setKubeProxyValue(KUBE_PROXY_STATES.indexOf(report.kubeProxy()))
             .setDataPlaneValue(DATA_PLANES.indexOf(report.dataPlane()))
-            .setCiliumModeValue(CILIUM_MODES.indexOf(report.cilium().mode()))
-            .setCiliumAgentValue(CILIUM_AGENTS.indexOf(report.cilium().agent()))
+            .setCiliumAgentValue(CILIUM_AGENTS.indexOf(report.cilium()))
             .addAllFilteredLinks(report.filteredLinks())
             .addAllRefused(report.refused().stream().map(CheckMapping::toProto).toList())
             .addAllFailingPorts(report.failingPorts().stream().map(CheckMapping::toProto).toList())
@@ -135,9 +129,7 @@ final class CheckMapping {
         numbered(DATA_PLANES, report.getDataPlaneValue(), DataPlane.KUBE_PROXY),
         report.getFilteredLinksList(),
         report.getUnansweredList().stream().map(CheckMapping::fromProto).toList(),
-        new CiliumReport(
-            numbered(CILIUM_MODES, report.getCiliumModeValue(), Mode.UNKNOWN),
-            numbered(CILIUM_AGENTS, report.getCiliumAgentValue(), Agent.UNKNOWN)),
+        numbered(CILIUM_AGENTS, report.getCiliumAgentValue(), CiliumAgent.UNKNOWN),
         report.getFailingPortsList().stream().map(CheckMapping::fromProto).toList());
   }
 

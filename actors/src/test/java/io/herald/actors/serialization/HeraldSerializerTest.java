@@ -35,7 +35,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;
-import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
 import io.herald.model.report.SpeakerReport;
@@ -143,7 +143,7 @@ class HeraldSerializerTest {
                     List.of(
                         new UnansweredPort("b", "eth0", V6, 443, Optional.of("c")),
                         new UnansweredPort("c", "eth0", V4, 80, Optional.empty())),
-                    new CiliumReport(CiliumReport.Mode.DSR_WITH_MAGLEV, CiliumReport.Agent.DOWN),
+                    CiliumAgent.DOWN,
                     List.of(new ProbeTarget(V4, 443, Set.of())))),
         new SpeakerReport("k8s-node", new MemberId("192.168.1.12:7946#42"), List.of(), false, -5),
         new Claims(List.of(CLAIM.markedInDoubt(true))),

@@ -9,8 +9,8 @@ import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.ApiRecordsOutput;
+import io.herald.commands.report.DataPlaneNote;
 import io.herald.commands.report.FixAdvice;
-import io.herald.commands.report.NodeRulesNotes;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.ReturnPaths;
 import io.herald.commands.report.StrictOption;
@@ -124,8 +124,8 @@ public final class DoctorCommand extends ClusterSubcommand {
     }
     List<String> replies = returnPathNotes(client, progress, speakers);
     ReportedChecks checks = new ReportedChecks(speakers);
-    List<String> notes = new ArrayList<>(checks.dataPlaneNotes());
-    NodeRulesNotes.note(speakers, advice).ifPresent(notes::add);
+    List<String> notes = new ArrayList<>();
+    DataPlaneNote.of(speakers, advice).ifPresent(notes::add);
     update.ifPresent(notes::add);
     ApiServerAddressCheck.finding(kubeProxyConfig(client), speakers.plan())
         .ifPresent(findings::add);

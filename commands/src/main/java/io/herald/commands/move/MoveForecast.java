@@ -3,7 +3,6 @@ package io.herald.commands.move;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.SpreadShares;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
@@ -11,7 +10,6 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
-import io.herald.model.report.DataPlane;
 import io.herald.model.report.RingReport;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
@@ -43,45 +41,28 @@ final class MoveForecast {
   private final Plan plan;
   private final ReportedChecks checks;
   private final Map<ServiceKey, Service> services;
-  private final Map<ServiceKey, List<Tree>> slices;
   private final Map<String, Set<String>> spreadByNode = new HashMap<>();
 
-  private MoveForecast(
-      Speakers speakers, Map<ServiceKey, Service> services, Map<ServiceKey, List<Tree>> slices) {
+  private MoveForecast(Speakers speakers, Map<ServiceKey, Service> services) {
     this.speakers = speakers;
     this.services = services;
-    this.slices = slices;
     plan = speakers.plan();
     checks = new ReportedChecks(speakers);
   }
 
-  /**
-   * Reads the Services, and their EndpointSlices if Cilium uses DSR with Maglev. If the user may
-   * not list them, the forecast says what is unknown.
-   */
+  /** Reads the Services. If the user may not list them, the forecast says what is unknown. */
   static MoveForecast read(HeraldClient client, Speakers speakers) throws AccessException {
     Map<ServiceKey, Service> services = new HashMap<>();
-    Map<ServiceKey, List<Tree>> slices = new HashMap<>();
     try {
       client.cluster().list("/api/v1/services").stream()
           .map(object -> StoredCluster.service(object.json()))
           .forEach(service -> services.put(service.key(), service));
-      if (new ReportedChecks(speakers).uses(DataPlane.CILIUM_DSR)) {
-        for (Tree slice : client.cluster().list("/apis/discovery.k8s.io/v1/endpointslices")) {
-          Tree metadata = slice.at("metadata");
-          var service =
-              new ServiceKey(
-                  metadata.text("namespace"),
-                  metadata.at("labels").text("kubernetes.io/service-name"));
-          slices.computeIfAbsent(service, key -> new ArrayList<>()).add(slice);
-        }
-      }
     } catch (AccessException e) {
       if (!e.isUnauthorizedOrForbidden()) {
         throw e;
       }
     }
-    return new MoveForecast(speakers, services, slices);
+    return new MoveForecast(speakers, services);
   }
 
   /**
@@ -133,8 +114,7 @@ final class MoveForecast {
             planned.formerOwners().stream().map(this::side).toList(),
             planned.address().family(),
             planned.candidate(to).map(Candidate::links).orElse(LinkSelection.ALL),
-            isSpread(planned, from) && isSpread(planned, to)),
-        service -> SliceHistory.of(slices.getOrDefault(service.key(), List.of())));
+            isSpread(planned, from) && isSpread(planned, to)));
   }
 
   private List<Service> servicesOf(Assignment planned) {
@@ -175,9 +155,6 @@ final class MoveForecast {
         .map(view -> view.document().rings())
         .filter(rings -> !rings.enabled() || !rings.problem().isEmpty())
         .map(
-            rings ->
-                rings.enabled()
-                    ? "the node rules do not work on %s: %s".formatted(node, rings.problem())
-                    : Side.rulesOff(node));
+            rings -> rings.enabled() ? Side.rulesFail(node, rings.problem()) : Side.rulesOff(node));
   }
 }

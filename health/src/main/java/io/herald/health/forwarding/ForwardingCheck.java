@@ -9,8 +9,7 @@ import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
-import io.herald.model.report.CiliumReport;
-import io.herald.model.report.CiliumReport.Agent;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.ServiceProxies;
 import io.herald.model.report.ServiceProxies.Proxy;
@@ -68,7 +67,7 @@ public final class ForwardingCheck {
   private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
   private boolean kubeProxyMissed;
   private boolean kubeProxyWasHealthy;
-  private CiliumReport cilium = CiliumReport.NONE;
+  private CiliumAgent cilium = CiliumAgent.UNKNOWN;
   private boolean agentMissed;
   private boolean agentWasHealthy;
   private long agentStartsUntil;
@@ -159,7 +158,12 @@ public final class ForwardingCheck {
    * is down while others are healthy ranks last for addresses that it does not own yet.
    */
   public void kubeProxyChecked(ProxyAnswer answer, long now) {
-    dataPlane = answer.dataPlane();
+    // Cilium's own health port closes or hangs with its agent, while its programs keep forwarding.
+    boolean ciliumAlone =
+        answer == ProxyAnswer.CILIUM_ALONE
+            || (dataPlane == DataPlane.CILIUM
+                && (answer == ProxyAnswer.RUNS || answer == ProxyAnswer.ONLY_EBPF));
+    dataPlane = ciliumAlone ? DataPlane.CILIUM : answer.dataPlane();
     if (dataPlane != topology.dataPlane()) {
       update(topology, now);
     }
@@ -167,8 +171,9 @@ public final class ForwardingCheck {
     if (healthy || answer == ProxyAnswer.RUNS) {
       kubeProxyRanAt = Optional.of(now);
     }
-    if (answer == ProxyAnswer.ONLY_EBPF
-        && kubeProxyRanAt.filter(at -> now - at < RESTART_TIME.toNanos()).isEmpty()) {
+    if (ciliumAlone
+        || (answer == ProxyAnswer.ONLY_EBPF
+            && kubeProxyRanAt.filter(at -> now - at < RESTART_TIME.toNanos()).isEmpty())) {
       kubeProxy = KubeProxy.ABSENT;
     } else if (healthy || kubeProxyMissed) {
       kubeProxy = healthy ? KubeProxy.HEALTHY : KubeProxy.DOWN;
@@ -183,14 +188,14 @@ public final class ForwardingCheck {
    *
    * @param uptime supplies the time since this node has booted
    */
-  public void ciliumChecked(CiliumReport answer, Supplier<Duration> uptime, long now) {
-    boolean missed = answer.agent() == Agent.DOWN;
-    boolean healthy = answer.agent() == Agent.HEALTHY;
+  public void ciliumChecked(CiliumAgent answer, Supplier<Duration> uptime, long now) {
+    boolean missed = answer == CiliumAgent.DOWN;
+    boolean healthy = answer == CiliumAgent.HEALTHY;
     if (healthy && !agentWasHealthy) {
       agentStartsUntil = uptime.get().compareTo(BOOT_TIME) < 0 ? now + ATTACH_TIME.toNanos() : now;
     }
-    Agent agent = healthy && now - agentStartsUntil < 0 ? Agent.STARTING : answer.agent();
-    cilium = new CiliumReport(answer.mode(), missed && !agentMissed ? cilium.agent() : agent);
+    CiliumAgent agent = healthy && now - agentStartsUntil < 0 ? CiliumAgent.STARTING : answer;
+    cilium = missed && !agentMissed ? cilium : agent;
     agentMissed = missed;
     agentWasHealthy |= healthy;
   }
@@ -278,7 +283,7 @@ public final class ForwardingCheck {
     boolean replaced = topology.replacesKubeProxy();
     boolean proxyFailed =
         replaced
-            ? agentWasHealthy && cilium.agent() == Agent.DOWN
+            ? agentWasHealthy && cilium == CiliumAgent.DOWN
             : kubeProxyWasHealthy && kubeProxy == KubeProxy.DOWN;
     if (proxyFailed && ServiceProxies.of(topology.reports().values()).healthy().isEmpty()) {
       String proxy = (replaced ? Proxy.CILIUM : Proxy.KUBE_PROXY).title();

@@ -36,10 +36,14 @@ public enum ProxyAnswer {
    */
   CALICO_NOT_HEALTHY,
 
+  /** The node has Cilium, and its kube-proxy reports that it is healthy. */
+  CILIUM_HEALTHY,
+
   /**
-   * The node has Cilium, and its kube-proxy, or Cilium in its place, reports that it is healthy.
+   * Cilium itself serves kube-proxy's health port, which it does only if it replaces kube-proxy on
+   * this node.
    */
-  CILIUM_HEALTHY;
+  CILIUM_ALONE;
 
   boolean isHealthy() {
     return this == HEALTHY || this == CALICO_HEALTHY || this == CILIUM_HEALTHY;
@@ -50,6 +54,7 @@ public enum ProxyAnswer {
       case HEALTHY, NONE -> DataPlane.KUBE_PROXY;
       case CALICO_HEALTHY, CALICO_NOT_HEALTHY -> DataPlane.CALICO_EBPF;
       case CILIUM_HEALTHY, RUNS, ONLY_EBPF -> DataPlane.CILIUM_AND_KUBE_PROXY;
+      case CILIUM_ALONE -> DataPlane.CILIUM;
     };
   }
 }

@@ -81,7 +81,7 @@ public final class KubeProxyClient {
    * socket, because an HTTP client would build a connection pool for each port, which costs much
    * more than the request.
    */
-  private static String status(InetSocketAddress endpoint, String path, Duration timeout) {
+  static String status(InetSocketAddress endpoint, String path, Duration timeout) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(endpoint, (int) timeout.toMillis());
       socket.setSoTimeout((int) timeout.toMillis());

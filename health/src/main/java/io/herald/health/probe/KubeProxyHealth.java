@@ -1,9 +1,7 @@
 package io.herald.health.probe;
 
 import io.herald.health.forwarding.ProxyAnswer;
-import io.herald.model.report.CiliumReport;
-import io.herald.model.report.CiliumReport.Agent;
-import io.herald.model.report.CiliumReport.Mode;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.ServiceProxies.Proxy;
 import io.herald.runtime.threads.Threads;
 import java.net.InetAddress;
@@ -15,8 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Asks this node's kube-proxy and Cilium agent for their health, and detects the eBPF data planes
@@ -25,8 +21,8 @@ import java.util.stream.Stream;
 public final class KubeProxyHealth {
 
   /** The result of one check. */
-  public record Answers(ProxyAnswer kubeProxy, CiliumReport cilium) {
-    public static final Answers NONE = new Answers(ProxyAnswer.NONE, CiliumReport.NONE);
+  public record Answers(ProxyAnswer kubeProxy, CiliumAgent cilium) {
+    public static final Answers NONE = new Answers(ProxyAnswer.NONE, CiliumAgent.UNKNOWN);
   }
 
   /**
@@ -51,14 +47,11 @@ public final class KubeProxyHealth {
 
   private final Ports ports;
   private final Predicate<String> hasInterface;
-  private final Supplier<Mode> ciliumMode;
   private final Duration timeout;
 
-  KubeProxyHealth(
-      Ports ports, Predicate<String> hasInterface, Supplier<Mode> ciliumMode, Duration timeout) {
+  KubeProxyHealth(Ports ports, Predicate<String> hasInterface, Duration timeout) {
     this.ports = ports;
     this.hasInterface = hasInterface;
-    this.ciliumMode = ciliumMode;
     this.timeout = timeout;
   }
 
@@ -69,10 +62,8 @@ public final class KubeProxyHealth {
    *
    * @param assumeKubeProxy whether to ignore Cilium, because the operator has said that kube-proxy
    *     forwards the Services
-   * @param ciliumMode supplies Cilium's configuration. It is called only on a node with Cilium
    */
-  public static KubeProxyHealth onNode(
-      InetAddress node, boolean assumeKubeProxy, Supplier<Mode> ciliumMode) {
+  public static KubeProxyHealth onNode(InetAddress node, boolean assumeKubeProxy) {
     int agentPort = Proxy.CILIUM.healthPort();
     return new KubeProxyHealth(
         new Ports(
@@ -84,7 +75,6 @@ public final class KubeProxyHealth {
         name ->
             !(assumeKubeProxy && name.equals(CILIUM_INTERFACE))
                 && Files.exists(Path.of("/sys/class/net", name)),
-        ciliumMode,
         TIMEOUT);
   }
 
@@ -102,10 +92,11 @@ public final class KubeProxyHealth {
         task -> Threads.start("herald-kube-proxy", task));
   }
 
-  private CiliumReport askCilium() {
-    return hasInterface.test(CILIUM_INTERFACE)
-        ? new CiliumReport(ciliumMode.get(), isHealthy(ports.agent()) ? Agent.HEALTHY : Agent.DOWN)
-        : CiliumReport.NONE;
+  private CiliumAgent askCilium() {
+    if (!hasInterface.test(CILIUM_INTERFACE)) {
+      return CiliumAgent.UNKNOWN;
+    }
+    return isHealthy(ports.agent()) ? CiliumAgent.HEALTHY : CiliumAgent.DOWN;
   }
 
   private boolean isHealthy(List<InetSocketAddress> endpoints) {
@@ -114,22 +105,41 @@ public final class KubeProxyHealth {
 
   private ProxyAnswer askKubeProxy() {
     boolean calico = hasInterface.test(CALICO_INTERFACE);
+    boolean cilium = !calico && hasInterface.test(CILIUM_INTERFACE);
+    if (cilium && ports.metrics().stream().noneMatch(this::isOpen)) {
+      // Cilium can serve kube-proxy's health port, but has neither its metrics port nor /livez.
+      return askWithoutMetricsPort();
+    }
     if (ports.health().stream().anyMatch(port -> KubeProxyClient.isLive(port, timeout))) {
-      ProxyAnswer withoutCalico =
-          hasInterface.test(CILIUM_INTERFACE) ? ProxyAnswer.CILIUM_HEALTHY : ProxyAnswer.HEALTHY;
+      ProxyAnswer withoutCalico = cilium ? ProxyAnswer.CILIUM_HEALTHY : ProxyAnswer.HEALTHY;
       return calico ? ProxyAnswer.CALICO_HEALTHY : withoutCalico;
     }
-    if (!hasInterface.test(CILIUM_INTERFACE)) {
+    if (!cilium) {
       // Without Cilium, a failed health check means that kube-proxy is unhealthy, and not that it
       // has been replaced. Calico's eBPF data plane does not count as a replacement, because most
       // of Herald's nftables rules work with it.
       return calico ? ProxyAnswer.CALICO_NOT_HEALTHY : ProxyAnswer.NONE;
     }
-    // Find out whether kube-proxy runs beside Cilium by trying both its health port and its metrics
-    // port. The metrics port reveals a kube-proxy whose health port was moved or turned off.
-    return Stream.concat(ports.health().stream(), ports.metrics().stream())
-            .anyMatch(port -> KubeProxyClient.accepts(port, timeout))
+    // The metrics port reveals a kube-proxy whose health port was moved or turned off.
+    return ProxyAnswer.RUNS;
+  }
+
+  private ProxyAnswer askWithoutMetricsPort() {
+    for (InetSocketAddress port : ports.health()) {
+      String status = KubeProxyClient.status(port, "/livez", timeout);
+      if (status.endsWith(" 200")) {
+        return ProxyAnswer.CILIUM_HEALTHY;
+      }
+      if (status.endsWith(" 404")) {
+        return ProxyAnswer.CILIUM_ALONE;
+      }
+    }
+    return ports.health().stream().anyMatch(this::isOpen)
         ? ProxyAnswer.RUNS
         : ProxyAnswer.ONLY_EBPF;
+  }
+
+  private boolean isOpen(InetSocketAddress port) {
+    return KubeProxyClient.accepts(port, timeout);
   }
 }

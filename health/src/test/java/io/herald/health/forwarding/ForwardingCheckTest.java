@@ -15,9 +15,7 @@ import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
-import io.herald.model.report.CiliumReport;
-import io.herald.model.report.CiliumReport.Agent;
-import io.herald.model.report.CiliumReport.Mode;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.DataPlane;
 import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
@@ -541,8 +539,28 @@ class ForwardingCheckTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "CILIUM_HEALTHY CILIUM_ALONE, CILIUM, ABSENT",
+    "CILIUM_ALONE RUNS RUNS ONLY_EBPF, CILIUM, ABSENT",
+    "CILIUM_ALONE CILIUM_HEALTHY, CILIUM_AND_KUBE_PROXY, HEALTHY"
+  })
+  void ciliumsOwnHealthPort_provesTheReplacement_untilKubeProxyAnswers(
+      String answers, DataPlane plane, KubeProxy kubeProxy) {
+    Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
+    ForwardingCheck check =
+        new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, Duration.ZERO, 0, 0);
+
+    for (String answer : answers.split(" ", -1)) {
+      check.kubeProxyChecked(ProxyAnswer.valueOf(answer), 0);
+    }
+
+    assertThat(check.report(0).dataPlane()).isEqualTo(plane);
+    assertThat(check.report(0).kubeProxy()).isEqualTo(kubeProxy);
+  }
+
+  @ParameterizedTest
   @CsvSource({"-, UNKNOWN", "+-, HEALTHY", "+--, DOWN", "--+, HEALTHY", "+-+-, HEALTHY"})
-  void ciliumAgent_isDownAfterTwoFailedHealthChecks(String checks, Agent expected) {
+  void ciliumAgent_isDownAfterTwoFailedHealthChecks(String checks, CiliumAgent expected) {
     Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
     ForwardingCheck check =
         new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, Duration.ZERO, 0, 0);
@@ -552,20 +570,20 @@ class ForwardingCheckTest {
         .forEach(
             result ->
                 check.ciliumChecked(
-                    new CiliumReport(Mode.UNKNOWN, result == '+' ? Agent.HEALTHY : Agent.DOWN),
+                    result == '+' ? CiliumAgent.HEALTHY : CiliumAgent.DOWN,
                     () -> Duration.ofDays(1),
                     0));
 
-    assertThat(check.report(0).cilium().agent()).isEqualTo(expected);
+    assertThat(check.report(0).cilium()).isEqualTo(expected);
   }
 
   @ParameterizedTest
   @CsvSource({"30, 0, STARTING", "30, 59, STARTING", "30, 60, HEALTHY", "3600, 0, HEALTHY"})
-  void ciliumAgent_isStartingOnlyAfterABoot(int uptime, int healthyFor, Agent expected) {
+  void ciliumAgent_isStartingOnlyAfterABoot(int uptime, int healthyFor, CiliumAgent expected) {
     Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
     ForwardingCheck check =
         new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, Duration.ZERO, 0, 0);
-    var healthy = new CiliumReport(Mode.UNKNOWN, Agent.HEALTHY);
+    var healthy = CiliumAgent.HEALTHY;
 
     check.ciliumChecked(healthy, () -> Duration.ofSeconds(uptime), 0);
     check.ciliumChecked(
@@ -573,7 +591,7 @@ class ForwardingCheckTest {
         () -> Duration.ofSeconds(uptime + healthyFor),
         Duration.ofSeconds(healthyFor).toNanos());
 
-    assertThat(check.report(0).cilium().agent()).isEqualTo(expected);
+    assertThat(check.report(0).cilium()).isEqualTo(expected);
   }
 
   @ParameterizedTest

@@ -7,9 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.herald.health.forwarding.ProxyAnswer;
 import io.herald.health.probe.KubeProxyHealth.Answers;
 import io.herald.health.probe.KubeProxyHealth.Ports;
-import io.herald.model.report.CiliumReport;
-import io.herald.model.report.CiliumReport.Agent;
-import io.herald.model.report.CiliumReport.Mode;
+import io.herald.model.report.CiliumAgent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,17 +37,16 @@ class KubeProxyHealthTest {
       throws IOException {
     HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.createContext("/healthz", exchange -> exchange.sendResponseHeaders(status, -1));
+    server.createContext("/livez", exchange -> exchange.sendResponseHeaders(status, -1));
     server.start();
     try {
       var closed = new InetSocketAddress("127.0.0.2", server.getAddress().getPort());
       var both = List.of(closed, server.getAddress());
-      var health =
-          new KubeProxyHealth(
-              new Ports(both, List.of(), both), link::equals, () -> Mode.DSR_WITH_MAGLEV, TIMEOUT);
+      var health = new KubeProxyHealth(new Ports(both, List.of(), both), link::equals, TIMEOUT);
       var cilium =
           link.equals("cilium_host")
-              ? new CiliumReport(Mode.DSR_WITH_MAGLEV, status == 200 ? Agent.HEALTHY : Agent.DOWN)
-              : CiliumReport.NONE;
+              ? (status == 200 ? CiliumAgent.HEALTHY : CiliumAgent.DOWN)
+              : CiliumAgent.UNKNOWN;
       assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(new Answers(answer, cilium));
     } finally {
       server.stop(0);
@@ -64,7 +61,6 @@ class KubeProxyHealthTest {
           new KubeProxyHealth(
               new Ports(List.of(address), List.of(), List.of()),
               link -> false,
-              () -> Mode.UNKNOWN,
               Duration.ofMillis(100));
 
       assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(Answers.NONE);
@@ -87,7 +83,6 @@ class KubeProxyHealthTest {
           new KubeProxyHealth(
               new Ports(List.of(closed), List.of(metrics ? open : closed), List.of()),
               link::equals,
-              () -> Mode.UNKNOWN,
               TIMEOUT);
       assertThat(health.check().thenApply(Answers::kubeProxy))
           .succeedsWithin(TIMEOUT)
@@ -105,10 +100,35 @@ class KubeProxyHealthTest {
     server.start();
     try {
       var ports = new Ports(List.of(server.getAddress()), List.of(), List.of());
-      var health = new KubeProxyHealth(ports, "eth0"::equals, () -> Mode.DSR_WITH_MAGLEV, TIMEOUT);
+      var health = new KubeProxyHealth(ports, "eth0"::equals, TIMEOUT);
       assertThat(health.check())
           .succeedsWithin(TIMEOUT)
-          .isEqualTo(new Answers(answer, CiliumReport.NONE));
+          .isEqualTo(new Answers(answer, CiliumAgent.UNKNOWN));
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "200, false, cilium_host, CILIUM_ALONE",
+    "503, false, cilium_host, CILIUM_ALONE",
+    "200, true, cilium_host, CILIUM_HEALTHY",
+    "200, false, eth0, HEALTHY"
+  })
+  void healthPortWithoutLivez_isCiliumsOwn_unlessKubeProxyServesMetrics(
+      int status, boolean metrics, String link, ProxyAnswer answer) throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
+    server.createContext("/healthz", exchange -> exchange.sendResponseHeaders(status, -1));
+    server.start();
+    try {
+      var open = List.of(server.getAddress());
+      var health =
+          new KubeProxyHealth(
+              new Ports(open, metrics ? open : List.of(), List.of()), link::equals, TIMEOUT);
+      assertThat(health.check().thenApply(Answers::kubeProxy))
+          .succeedsWithin(TIMEOUT)
+          .isEqualTo(answer);
     } finally {
       server.stop(0);
     }

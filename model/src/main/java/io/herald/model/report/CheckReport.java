@@ -16,13 +16,13 @@ import java.util.Map;
  *     through it, each with a node through which they do answer
  * @param silentPaths the probes that this speaker sends through other nodes and that get no answer
  * @param refused the Service ports whose pods keep answering this speaker's probes with a TCP reset
- * @param dataPlane what the node's interfaces reveal about its data plane. Use {@link
+ * @param dataPlane what the node's interfaces and ports reveal about its data plane. Use {@link
  *     DataPlane#of}, which also detects that kube-proxy is replaced
  * @param filteredLinks the node's interfaces on which its clients get answers, although the other
  *     speakers' probes get none
  * @param unanswered the Service ports that have never answered this speaker's probes through their
  *     owners
- * @param cilium the configuration and health of Cilium on the node
+ * @param cilium the health of Cilium's agent on the node
  * @param failingPorts at most {@link #MAX_FAILING_PORTS} Service ports at which real clients get no
  *     answer through this node. The allocator has them probed
  */
@@ -35,7 +35,7 @@ public record CheckReport(
     DataPlane dataPlane,
     List<String> filteredLinks,
     List<UnansweredPort> unanswered,
-    CiliumReport cilium,
+    CiliumAgent cilium,
     List<ProbeTarget> failingPorts) {
 
   public static final int MAX_FAILING_PORTS = 64;
@@ -143,8 +143,16 @@ public record CheckReport(
         dataPlane,
         filteredLinks,
         List.of(),
-        CiliumReport.NONE,
+        CiliumAgent.UNKNOWN,
         List.of());
+  }
+
+  /**
+   * Returns whether the forwarding check shows that kube-proxy forwards the Services. Cilium in its
+   * place drops that check's probes, because they come from other hosts to a cluster IP.
+   */
+  public boolean provesKubeProxy() {
+    return result == Result.WORKS;
   }
 
   public CheckReport withFailingPorts(List<ProbeTarget> next) {
@@ -161,7 +169,7 @@ public record CheckReport(
         next);
   }
 
-  public CheckReport withCilium(CiliumReport next) {
+  public CheckReport withCilium(CiliumAgent next) {
     return new CheckReport(
         result,
         kubeProxy,

@@ -16,8 +16,6 @@ public enum DataPlane {
   KUBE_PROXY("kube-proxy"),
   CALICO_EBPF("Calico's eBPF"),
   CILIUM("Cilium without kube-proxy"),
-  /** Like {@link #CILIUM}, but in the mode {@link CiliumReport.Mode#DSR_WITH_MAGLEV}. */
-  CILIUM_DSR("Cilium with DSR and Maglev"),
 
   /**
    * Both Cilium and kube-proxy run on the node. Cilium might still translate a Service's packets
@@ -29,8 +27,8 @@ public enum DataPlane {
   /** Whether a feature works with a data plane. */
   public enum Support {
     YES,
-    /** The data plane provides the feature itself, under conditions that docs/limits.md lists. */
-    PARTLY,
+    /** The feature works where the speaker can load the eBPF program of the node rules. */
+    PROGRAM,
     /**
      * The feature is turned on with this data plane, but may not work. Code that needs it to work
      * must check {@link #guarantees}.
@@ -42,60 +40,34 @@ public enum DataPlane {
 
   /**
    * The features of Herald that depend on a node's data plane. Each lists its support for every
-   * {@link DataPlane}, in the order of that enum's constants.
+   * {@link DataPlane}, in the order of that enum's constants. The first two only inform operators,
+   * because the rings that the probes have verified decide what happens to TCP connections.
    */
   public enum Feature {
     TCP_SURVIVAL(
         "Keeping TCP connections in a move",
         Support.YES,
         Support.YES,
-        Support.NO,
-        Support.PARTLY,
+        Support.PROGRAM,
         Support.YES),
     UDP_CONTINUATION(
-        "Continuing UDP flows after a move",
-        Support.YES,
-        Support.MAYBE,
-        Support.YES,
-        Support.YES,
-        Support.YES),
+        "Continuing UDP flows after a move", Support.YES, Support.MAYBE, Support.YES, Support.YES),
     RESETS(
         "Resetting the connections of a dead announcing node",
         Support.YES,
         Support.MAYBE,
-        Support.NO,
-        Support.NO,
+        Support.PROGRAM,
         Support.YES),
     SKIPPING_PODS(
-        "Skipping dead and silent pods",
-        Support.YES,
-        Support.NO,
-        Support.NO,
-        Support.NO,
-        Support.YES),
+        "Skipping dead and silent pods", Support.YES, Support.NO, Support.NO, Support.YES),
     COUNTING(
-        "Counting connections for drain --wait",
-        Support.YES,
-        Support.NO,
-        Support.NO,
-        Support.NO,
-        Support.YES),
+        "Counting connections for drain --wait", Support.YES, Support.NO, Support.NO, Support.YES),
     NODE_FORWARDING_CHECK(
-        "Detecting a node that forwards nothing",
-        Support.YES,
-        Support.NO,
-        Support.NO,
-        Support.NO,
-        Support.YES),
-    SPREADING("Spreading", Support.YES, Support.MAYBE, Support.NO, Support.NO, Support.YES),
+        "Detecting a node that forwards nothing", Support.YES, Support.NO, Support.NO, Support.YES),
+    SPREADING("Spreading", Support.YES, Support.MAYBE, Support.NO, Support.YES),
     PING_AND_VIRTUAL_MACS(
-        "Ping and virtual MAC addresses",
-        Support.YES,
-        Support.MAYBE,
-        Support.YES,
-        Support.YES,
-        Support.YES),
-    GATEWAYS("Gateways", Support.YES, Support.MAYBE, Support.NO, Support.NO, Support.YES);
+        "Ping and virtual MAC addresses", Support.YES, Support.MAYBE, Support.YES, Support.YES),
+    GATEWAYS("Gateways", Support.YES, Support.MAYBE, Support.NO, Support.YES);
 
     private final String title;
 
@@ -118,10 +90,7 @@ public enum DataPlane {
     this.title = title;
   }
 
-  /**
-   * Returns the data plane of a node. Unless Cilium's configuration says that it replaces
-   * kube-proxy, the reports of all speakers decide that.
-   */
+  /** Returns the data plane of a node, given the reports of all speakers. */
   public static DataPlane of(String node, Map<String, SpeakerReport> reports) {
     SpeakerReport own = reports.get(node);
     return own == null
@@ -133,30 +102,28 @@ public enum DataPlane {
    * Returns the data plane of the node that reports {@code own}, given the reports of all nodes.
    */
   public static DataPlane of(CheckReport own, Collection<CheckReport> all) {
-    return switch (own.cilium().mode()) {
-      case DSR_WITH_MAGLEV -> CILIUM_DSR;
-      case REPLACES_KUBE_PROXY -> CILIUM;
-      case BESIDE_KUBE_PROXY, UNKNOWN -> KubeProxy.isReplaced(own, all) ? CILIUM : own.dataPlane();
-    };
+    return KubeProxy.isReplaced(own, all) ? CILIUM : own.dataPlane();
   }
 
   /**
    * Returns whether a node's conntrack table is known to have the connections of Services. Beside
-   * Cilium, that needs evidence that kube-proxy forwards them: Cilium's configuration, or a probe
-   * of the node rules that has returned.
+   * Cilium, that needs evidence that kube-proxy forwards them: a passed forwarding check, or a
+   * returned probe of the nftables rules. The probes of the eBPF program also return with Cilium.
    */
   public static boolean tracksConnections(String node, Map<String, SpeakerReport> reports) {
     DataPlane plane = of(node, reports);
     SpeakerReport own = reports.get(node);
-    return own != null && plane == CILIUM_AND_KUBE_PROXY
-        ? own.checks().cilium().mode() == CiliumReport.Mode.BESIDE_KUBE_PROXY
-            || own.rings().stream().anyMatch(ring -> !ring.nodes().isEmpty())
-        : plane.allows(Feature.COUNTING);
+    if (own == null || plane != CILIUM_AND_KUBE_PROXY) {
+      return plane.allows(Feature.COUNTING);
+    }
+    boolean usesNftables = own.nodeRules().filter(rules -> rules.problem().isEmpty()).isPresent();
+    return own.checks().provesKubeProxy()
+        || (usesNftables && own.rings().stream().anyMatch(ring -> !ring.nodes().isEmpty()));
   }
 
   /** Returns whether Cilium forwards the Services in place of kube-proxy. */
   public boolean replacesKubeProxy() {
-    return this == CILIUM || this == CILIUM_DSR;
+    return this == CILIUM;
   }
 
   public Support support(Feature feature) {

@@ -1,7 +1,6 @@
 package io.herald.model.report;
 
 import io.herald.model.report.CheckReport.KubeProxy;
-import io.herald.model.report.CiliumReport.Agent;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +39,7 @@ public record ServiceProxies(
       return switch (plane) {
         case KUBE_PROXY, CILIUM_AND_KUBE_PROXY -> KUBE_PROXY;
         case CALICO_EBPF -> CALICO;
-        case CILIUM, CILIUM_DSR -> CILIUM;
+        case CILIUM -> CILIUM;
       };
     }
 
@@ -64,17 +63,31 @@ public record ServiceProxies(
     Map<String, Proxy> healthy = new HashMap<>();
     Set<String> starting = new HashSet<>();
     SortedMap<String, Proxy> down = new TreeMap<>();
+    // If no agent answers, they may use another port.
+    boolean someAgentAnswers =
+        reports.values().stream().anyMatch(report -> report.cilium() == CiliumAgent.HEALTHY);
     reports.forEach(
         (node, report) -> {
-          Proxy proxy = Proxy.of(DataPlane.of(report, reports.values()));
+          DataPlane plane = DataPlane.of(report, reports.values());
+          CiliumAgent agent = report.cilium();
+          // An unused kube-proxy can run beside Cilium. Unless it is known to forward, the agent
+          // must be healthy too.
+          boolean agentMayMatter =
+              plane == DataPlane.CILIUM_AND_KUBE_PROXY
+                  && report.kubeProxy() == KubeProxy.HEALTHY
+                  && !report.provesKubeProxy()
+                  && (agent == CiliumAgent.STARTING
+                      || (agent == CiliumAgent.DOWN && someAgentAnswers));
+          Proxy proxy = agentMayMatter ? Proxy.CILIUM : Proxy.of(plane);
           boolean cilium = proxy == Proxy.CILIUM;
-          Agent agent = report.cilium().agent();
-          if (cilium && agent == Agent.STARTING) {
+          if (cilium && agent == CiliumAgent.STARTING) {
             healthy.put(node, proxy);
             starting.add(node);
-          } else if (cilium ? agent == Agent.HEALTHY : report.kubeProxy() == KubeProxy.HEALTHY) {
+          } else if (cilium
+              ? agent == CiliumAgent.HEALTHY
+              : report.kubeProxy() == KubeProxy.HEALTHY) {
             healthy.put(node, proxy);
-          } else if (cilium ? agent == Agent.DOWN : report.kubeProxy().isMissing()) {
+          } else if (cilium ? agent == CiliumAgent.DOWN : report.kubeProxy().isMissing()) {
             down.put(node, proxy);
           }
         });

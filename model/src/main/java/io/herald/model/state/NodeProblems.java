@@ -60,10 +60,13 @@ public final class NodeProblems {
   /**
    * Returns whether a speaker's reason for not running some rules is a fault. The data plane and a
    * kernel that was built without a module are not faults, because the operator has nothing to
-   * repair. The commands describe them in a note.
+   * repair. The commands describe them in a note. Both reasons can be followed by why the eBPF
+   * program cannot run instead.
    */
   public static boolean isFault(String reason) {
-    return !reason.isEmpty() && !reason.equals(KubeProxy.REPLACED) && !reason.equals(NO_DUP_MODULE);
+    return !reason.isEmpty()
+        && !reason.startsWith(KubeProxy.REPLACED)
+        && !reason.startsWith(NO_DUP_MODULE);
   }
 
   public static List<Problem> ofInterfaces(String node, List<WireFault> faults) {

@@ -9,9 +9,7 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
-import io.herald.model.report.CiliumReport;
-import io.herald.model.report.CiliumReport.Agent;
-import io.herald.model.report.CiliumReport.Mode;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.SpeakerReport;
 import java.util.ArrayList;
@@ -35,7 +33,6 @@ public record ReportEntry(
     String forwarding,
     String kubeProxy,
     String dataPlane,
-    String ciliumMode,
     String ciliumAgent,
     List<Interface> interfaces) {
 
@@ -56,8 +53,7 @@ public record ReportEntry(
         report.checks().result().label(),
         report.checks().kubeProxy().label(),
         report.checks().dataPlane().label(),
-        report.checks().cilium().mode().label(),
-        report.checks().cilium().agent().label(),
+        report.checks().cilium().label(),
         report.links().stream().map(ReportEntry::entry).toList());
   }
 
@@ -112,9 +108,7 @@ public record ReportEntry(
         labelled(DataPlane.values(), DataPlane::label, dataPlane).orElse(DataPlane.KUBE_PROXY),
         List.of(),
         List.of(),
-        new CiliumReport(
-            labelled(Mode.values(), Mode::label, ciliumMode).orElse(Mode.UNKNOWN),
-            labelled(Agent.values(), Agent::label, ciliumAgent).orElse(Agent.UNKNOWN)),
+        labelled(CiliumAgent.values(), CiliumAgent::label, ciliumAgent).orElse(CiliumAgent.UNKNOWN),
         List.of());
   }
 

@@ -2,7 +2,6 @@ package io.herald.placement.history;
 
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
-import io.herald.model.report.CiliumReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Cordon;
@@ -27,9 +26,8 @@ public final class Cordons {
 
   /**
    * Returns the snapshot with a {@link Cordon} on each cordoned node, so that placement moves the
-   * node's addresses away. A cordon is ignored unless the node has confirmed that its nftables
-   * rules can pass packets to other nodes, or it uses Cilium's DSR with Maglev. Any move would
-   * otherwise cut open connections.
+   * node's addresses away. A cordon is ignored unless the node has confirmed that its node rules
+   * can pass packets to other nodes. Any move would otherwise cut open connections.
    */
   public ClusterSnapshot addTo(
       ClusterSnapshot snapshot, Plan plan, Collection<SpeakerReport> speakers) {
@@ -48,8 +46,7 @@ public final class Cordons {
     for (SpeakerReport speaker : speakers) {
       Cordon cordon = byNode.get(speaker.node());
       boolean mayKeepConnections =
-          speaker.rings().stream().anyMatch(ring -> !ring.nodes().isEmpty())
-              || speaker.checks().cilium().mode() == CiliumReport.Mode.DSR_WITH_MAGLEV;
+          speaker.rings().stream().anyMatch(ring -> !ring.nodes().isEmpty());
       if (cordon != null && mayKeepConnections) {
         nodes.computeIfPresent(speaker.node(), (name, node) -> node.withCordon(cordon));
       }

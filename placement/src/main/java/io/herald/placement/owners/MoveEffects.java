@@ -5,17 +5,12 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.DataPlane.Feature;
 import io.herald.model.report.RingReport;
-import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
-import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -60,6 +55,11 @@ public final class MoveEffects {
     /** Returns the problem of a node whose speaker does not load the node rules. */
     public static String rulesOff(String node) {
       return "the node rules are off on " + node;
+    }
+
+    /** Returns the problem of a node whose speaker cannot run the node rules for this reason. */
+    public static String rulesFail(String node, String reason) {
+      return "the node rules do not work on %s: %s".formatted(node, reason);
     }
   }
 
@@ -109,38 +109,8 @@ public final class MoveEffects {
       return new Route(from.dataPlane(), to.dataPlane(), Optional.of(obstacle), false);
     }
 
-    private boolean usesMaglev() {
-      return from == DataPlane.CILIUM_DSR && to == DataPlane.CILIUM_DSR;
-    }
-
     private Optional<DataPlane> lacking(Feature feature) {
       return Stream.of(to, from).filter(plane -> !plane.guarantees(feature)).findFirst();
-    }
-  }
-
-  /**
-   * What is known about the past of a Service's pods. With Cilium's DSR and Maglev, the new owner
-   * hashes every open connection over the present pods. It therefore finds the right pod only for a
-   * connection that was opened after they last changed.
-   *
-   * @param sameForAllConnections whether every open connection would be given the pod that it has
-   * @param changedAt when the pods last changed, if that is known
-   */
-  public record PodStability(boolean sameForAllConnections, Optional<Instant> changedAt) {
-
-    /**
-     * Returns what follows from the present endpoints alone. With a single pod, every node chooses
-     * the same one.
-     */
-    public static PodStability of(Endpoints endpoints) {
-      List<ReadyPods> ready = endpoints.readyPods();
-      boolean single =
-          endpoints.unreadyPods().isEmpty()
-              && endpoints.terminatingPods().isEmpty()
-              && !ready.isEmpty()
-              && ready.stream().mapToInt(ReadyPods::size).sum()
-                  == ready.stream().map(ReadyPods::family).distinct().count();
-      return new PodStability(single, Optional.empty());
     }
   }
 
@@ -153,14 +123,11 @@ public final class MoveEffects {
    * @param services all Services that share the address
    * @param route the data planes of the old and the new owner, and whether the new owner can pass
    *     packets to the old one
-   * @param pods is asked only if both nodes use Cilium's DSR with Maglev
    */
-  public static List<Effect> of(
-      Collection<Service> services, Route route, Function<Service, PodStability> pods) {
+  public static List<Effect> of(Collection<Service> services, Route route) {
     List<Effect> effects = new ArrayList<>();
     if (mayUseTcp(services)) {
-      (route.usesMaglev() ? tcpWithMaglev(services, pods) : tcp(route))
-          .ifPresent(text -> effects.add(new Effect(Kind.TCP, text)));
+      route.obstacle().ifPresent(why -> effects.add(new Effect(Kind.TCP, CUTS + why)));
     }
     if (uses(services, "UDP") && !route.spread()) {
       effects.add(new Effect(Kind.UDP, udp(route)));
@@ -183,40 +150,6 @@ public final class MoveEffects {
   /** Joins the effects' texts into one clause. */
   static String describe(List<Effect> effects) {
     return effects.stream().map(Effect::text).collect(Collectors.joining("; "));
-  }
-
-  private static Optional<String> tcp(Route route) {
-    return route
-        .lacking(Feature.TCP_SURVIVAL)
-        .filter(DataPlane::replacesKubeProxy)
-        .map(
-            unused ->
-                "Cilium replaces kube-proxy, and is not known to use DSR with Maglev (docs/cilium.md)")
-        .or(route::obstacle)
-        .map(why -> CUTS + why);
-  }
-
-  private static Optional<String> tcpWithMaglev(
-      Collection<Service> services, Function<Service, PodStability> pods) {
-    if (services.stream().anyMatch(Service::localTrafficOnly)) {
-      return Optional.of(CUTS + "with externalTrafficPolicy: Local, the new node uses other pods");
-    }
-    List<PodStability> changed =
-        services.stream().map(pods).filter(past -> !past.sameForAllConnections()).toList();
-    if (changed.isEmpty() && !services.isEmpty()) {
-      return Optional.empty();
-    }
-    String when =
-        changed.stream().allMatch(past -> past.changedAt().isPresent())
-            ? changed.stream()
-                .flatMap(past -> past.changedAt().stream())
-                .max(Comparator.naturalOrder())
-                .map(time -> ", at " + time)
-                .orElse("")
-            : "";
-    return Optional.of(
-        "moving keeps the connections that were opened after the pods last changed%s, and can reset older ones (docs/cilium.md)"
-            .formatted(when));
   }
 
   private static String udp(Route route) {

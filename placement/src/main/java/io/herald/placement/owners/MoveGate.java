@@ -153,8 +153,7 @@ final class MoveGate {
                 .toList(),
             address.address().family(),
             target.links(),
-            address.isSpread()),
-        service -> MoveEffects.PodStability.of(snapshot.endpointsOf(service.key())));
+            address.isSpread()));
   }
 
   /** Returns whether the node counts as having a live speaker, even if that is unreachable. */
@@ -179,7 +178,9 @@ final class MoveGate {
               rules.map(NodeRulesStatus::rings).orElse(List.of()),
               rules.isEmpty() && isReachable(node)
                   ? Optional.of(MoveEffects.Side.rulesOff(node))
-                  : Optional.empty());
+                  : rules
+                      .filter(status -> !status.settled() && !status.problem().isEmpty())
+                      .map(status -> MoveEffects.Side.rulesFail(node, status.problem())));
         });
   }
 }

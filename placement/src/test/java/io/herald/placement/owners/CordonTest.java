@@ -3,24 +3,18 @@ package io.herald.placement.owners;
 import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.model.net.IpAddress;
 import io.herald.model.report.CheckReport;
-import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.DataPlane;
-import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.Node;
-import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.testing.ServiceBuilder;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,38 +173,15 @@ class CordonTest {
   /** Only beside kube-proxy do the probes of the node rules return. */
   @ParameterizedTest
   @CsvSource({
-    "UNKNOWN,             true,  3, 0, true",
-    "BESIDE_KUBE_PROXY,   true,  3, 0, true",
-    "UNKNOWN,             false, 1, 0, false",
-    "REPLACES_KUBE_PROXY, false, 1, 0, false",
-    "DSR_WITH_MAGLEV,     false, 1, 0, true",
-    "DSR_WITH_MAGLEV,     false, 2, 0, false",
-    "DSR_WITH_MAGLEV,     false, 1, 1, false"
+    "CILIUM, true",
+    "CILIUM, false",
+    "CILIUM_AND_KUBE_PROXY, true",
+    "CILIUM_AND_KUBE_PROXY, false"
   })
-  void withCilium_theAddressLeaves_onlyIfNoConnectionCanBreak(
-      CiliumReport.Mode mode, boolean probesReturn, int ready, int unready, boolean moves) {
+  void withCilium_theAddressLeaves_onlyIfTheProbesReturn(DataPlane plane, boolean probesReturn) {
     var web =
         service("web")
             .exposure(new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of()));
-    var pods =
-        IntStream.rangeClosed(1, ready)
-            .mapToObj(i -> new ReadyPods.Pod(IpAddress.parse("10.0.0." + i), 0))
-            .toList();
-    var nodes = new TreeSet<>(List.of("b"));
-    site.endpoints.put(
-        web.build().key(),
-        new Endpoints(
-            true,
-            nodes,
-            nodes,
-            Map.of(),
-            List.of(new ReadyPods(pods, Map.of(), false)),
-            Collections.nCopies(unready, IpAddress.parse("10.0.0.9")),
-            Optional.empty(),
-            List.of(),
-            false,
-            Set.of(),
-            Set.of()));
     announce(web);
     var checks =
         new CheckReport(
@@ -219,15 +190,15 @@ class CordonTest {
                 Map.of(),
                 List.of(),
                 List.of(),
-                DataPlane.CILIUM_AND_KUBE_PROXY,
+                plane,
                 List.of())
-            .withCilium(new CiliumReport(mode, CiliumReport.Agent.HEALTHY));
+            .withCilium(CiliumAgent.HEALTHY);
     site.speakers.replaceAll((node, report) -> report.withChecks(Optional.empty(), checks));
     if (!probesReturn) {
       site.ring("a").ring("b").ring("c");
     }
 
-    assertThat(ownerAfterCordoning("a")).matches(moves ? "b|c" : "a");
+    assertThat(ownerAfterCordoning("a")).matches(probesReturn ? "b|c" : "a");
   }
 
   @Test

@@ -12,23 +12,17 @@ import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.placement.owners.MoveEffects.Effect;
 import io.herald.placement.owners.MoveEffects.Kind;
-import io.herald.placement.owners.MoveEffects.PodStability;
 import io.herald.placement.owners.MoveEffects.Route;
 import io.herald.placement.owners.MoveEffects.Side;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MoveEffectsTest {
-
-  private static final Function<Service, PodStability> STABLE =
-      service -> new PodStability(true, Optional.empty());
 
   /**
    * Each word of {@code services} is one Service at the address: a protocol, or TCP with affinity.
@@ -44,8 +38,8 @@ class MoveEffectsTest {
           TCP          | true  | false | CALICO_EBPF           | []
           TCP          | true  | false | CILIUM_AND_KUBE_PROXY | []
           TCP          | false | false | CILIUM_AND_KUBE_PROXY | [TCP]
-          TCP          | true  | false | CILIUM                | [TCP]
-          TCP          | false | false | CILIUM_DSR            | [TCP]
+          TCP          | true  | false | CILIUM                | []
+          TCP          | false | false | CILIUM                | [TCP]
           UDP          | false | false | KUBE_PROXY            | [UDP]
           TCP UDP      | true  | false | KUBE_PROXY            | [UDP]
           TCP UDP      | true  | true  | KUBE_PROXY            | []
@@ -70,37 +64,9 @@ class MoveEffectsTest {
 
     assertThat(
             MoveEffects.of(
-                Stream.of(services.split(" ", -1)).map(MoveEffectsTest::with).toList(),
-                route,
-                STABLE))
+                Stream.of(services.split(" ", -1)).map(MoveEffectsTest::with).toList(), route))
         .map(Effect::kind)
         .hasToString(expected);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          false | true  | ''
-          false | false | moving keeps the connections that were opened after the pods last changed, at 1970-01-01T00:00:00Z, and can reset older ones (docs/cilium.md)
-          true  | true  | moving cuts the open connections: with externalTrafficPolicy: Local, the new node uses other pods
-          """)
-  void dsrWithMaglev_keepsConnections_ifTheNewOwnerChoosesTheSamePods(
-      boolean local, boolean same, String expected) {
-    var web =
-        service("web")
-            .exposure(new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of()));
-    var route =
-        new Route(DataPlane.CILIUM_DSR, DataPlane.CILIUM_DSR, Optional.of("no ring"), false);
-
-    var effects =
-        MoveEffects.of(
-            List.of((local ? web.local() : web).build()),
-            route,
-            service -> new PodStability(same, Optional.of(Instant.EPOCH)));
-
-    assertThat(MoveEffects.describe(effects)).isEqualTo(expected);
   }
 
   @Test
@@ -108,8 +74,7 @@ class MoveEffectsTest {
     assertThat(
             MoveEffects.of(
                 List.of(),
-                new Route(DataPlane.KUBE_PROXY, DataPlane.KUBE_PROXY, Optional.empty(), false),
-                STABLE))
+                new Route(DataPlane.KUBE_PROXY, DataPlane.KUBE_PROXY, Optional.empty(), false)))
         .map(Effect::kind)
         .containsExactly(Kind.UNKNOWN);
   }
@@ -119,8 +84,7 @@ class MoveEffectsTest {
     var route =
         new Route(DataPlane.KUBE_PROXY, DataPlane.KUBE_PROXY, Optional.of("no ring"), false);
 
-    assertThat(
-            MoveEffects.of(List.of(service("web").exposure(Exposure.NONE).build()), route, STABLE))
+    assertThat(MoveEffects.of(List.of(service("web").exposure(Exposure.NONE).build()), route))
         .map(Effect::kind)
         .containsExactly(Kind.TCP, Kind.UNKNOWN);
   }

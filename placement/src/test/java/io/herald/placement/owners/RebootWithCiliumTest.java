@@ -4,9 +4,10 @@ import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.report.CheckReport;
-import io.herald.model.report.CiliumReport;
-import io.herald.model.report.CiliumReport.Agent;
-import io.herald.model.report.CiliumReport.Mode;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.CiliumAgent;
+import io.herald.model.report.DataPlane;
 import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.List;
 import java.util.Map;
@@ -26,20 +27,21 @@ class RebootWithCiliumTest {
 
   @ParameterizedTest
   @CsvSource({
-    "REPLACES_KUBE_PROXY, STARTING, b",
-    "REPLACES_KUBE_PROXY, HEALTHY,  a",
-    "DSR_WITH_MAGLEV,     STARTING, b",
-    "BESIDE_KUBE_PROXY,   STARTING, a"
+    "ABSENT,  UNKNOWN, STARTING, b",
+    "ABSENT,  UNKNOWN, HEALTHY,  a",
+    "HEALTHY, UNKNOWN, STARTING, b",
+    "HEALTHY, WORKS,   STARTING, a"
   })
-  void nodeGetsTheAddress_onlyWhenCiliumHasStarted(Mode mode, Agent agent, String owner) {
-    run(mode, agent);
+  void nodeGetsTheAddress_onlyWhenCiliumHasStarted(
+      KubeProxy kubeProxy, Result result, CiliumAgent agent, String owner) {
+    run(kubeProxy, result, agent);
 
     assertThat(site.place().owner(ADDRESS)).isEqualTo(owner);
   }
 
   @Test
   void onlyNode_getsTheAddressAtOnce() {
-    run(Mode.REPLACES_KUBE_PROXY, Agent.STARTING);
+    run(KubeProxy.ABSENT, Result.UNKNOWN, CiliumAgent.STARTING);
 
     assertThat(site.dies("b").place().owner(ADDRESS)).isEqualTo("a");
   }
@@ -47,7 +49,7 @@ class RebootWithCiliumTest {
   @Test
   void startingNode_keepsItsOwnAddress() {
     site.place();
-    run(Mode.REPLACES_KUBE_PROXY, Agent.STARTING);
+    run(KubeProxy.ABSENT, Result.UNKNOWN, CiliumAgent.STARTING);
 
     assertThat(site.place().owner(ADDRESS)).isEqualTo("a");
   }
@@ -55,19 +57,24 @@ class RebootWithCiliumTest {
   @Test
   void takeoverByAStartingNode_isNotUndone() {
     site.service(service("web"), ADDRESS).claim(ADDRESS, "b", 1).place();
-    run(Mode.REPLACES_KUBE_PROXY, Agent.STARTING);
+    run(KubeProxy.ABSENT, Result.UNKNOWN, CiliumAgent.STARTING);
 
     assertThat(site.claim(ADDRESS, "a", 2).place().place().owner(ADDRESS)).isEqualTo("a");
   }
 
-  private void run(Mode mode, Agent onA) {
+  private void run(KubeProxy kubeProxy, Result result, CiliumAgent onA) {
     var checks =
         new CheckReport(
-            CheckReport.Result.UNKNOWN, CheckReport.KubeProxy.HEALTHY, Map.of(), List.of());
+            result,
+            kubeProxy,
+            Map.of(),
+            List.of(),
+            List.of(),
+            DataPlane.CILIUM_AND_KUBE_PROXY,
+            List.of());
     site.speakers.replaceAll(
         (node, report) ->
             report.withChecks(
-                Optional.empty(),
-                checks.withCilium(new CiliumReport(mode, node.equals("a") ? onA : Agent.HEALTHY))));
+                Optional.empty(), checks.withCilium(node.equals("a") ? onA : CiliumAgent.HEALTHY)));
   }
 }

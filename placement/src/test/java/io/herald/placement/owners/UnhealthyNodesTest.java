@@ -13,7 +13,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
-import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
@@ -330,12 +330,7 @@ class UnhealthyNodesTest {
     var report =
         new CheckReport(
             CheckReport.Result.UNKNOWN, cilium ? KubeProxy.ABSENT : kubeProxy, Map.of(), List.of());
-    return cilium
-        ? report.withCilium(
-            new CiliumReport(
-                CiliumReport.Mode.UNKNOWN,
-                healthy ? CiliumReport.Agent.HEALTHY : CiliumReport.Agent.DOWN))
-        : report;
+    return cilium ? report.withCilium(healthy ? CiliumAgent.HEALTHY : CiliumAgent.DOWN) : report;
   }
 
   private static Endpoints pods(String names, String terminating) {

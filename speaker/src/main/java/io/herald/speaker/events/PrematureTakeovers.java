@@ -10,7 +10,6 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import io.herald.model.report.DataPlane;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -98,10 +97,7 @@ public final class PrematureTakeovers implements AnnouncerListener {
   public synchronized void nodeReturned(String node) {
     long now = nanoTime.getAsLong();
     Takeover last = byFormerOwner.remove(node);
-    // Cilium's DSR with Maglev keeps most connections by itself.
-    if (last != null
-        && now - last.at() < WINDOW.toNanos()
-        && DataPlane.of(self, cluster.speakers()) != DataPlane.CILIUM_DSR) {
+    if (last != null && now - last.at() < WINDOW.toNanos()) {
       count++;
       Problem problem =
           Problem.warning(

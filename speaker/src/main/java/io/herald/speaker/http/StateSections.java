@@ -25,7 +25,6 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.problem.Problem;
 import io.herald.model.report.CheckReport;
-import io.herald.model.report.CiliumReport;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.state.FailedNode;
@@ -216,14 +215,16 @@ public final class StateSections {
   }
 
   /**
-   * Returns whether Cilium seems to translate the Services on a node although kube-proxy's port
-   * answers. Cilium then drops all of Herald's probes. Use the result only to word messages,
-   * because a firewall looks the same.
+   * Returns whether Cilium seems to drop all of a node's probes. It does that if it translates the
+   * Services beside an unused kube-proxy, or before the eBPF program sees them. Use the result only
+   * to word messages, because a firewall looks the same.
    */
   private static boolean ciliumDropsProbes(
       String node, Map<String, SpeakerReport> reports, RingStatus rings) {
-    return DataPlane.of(node, reports) == DataPlane.CILIUM_AND_KUBE_PROXY
-        && checks(node, reports).cilium().mode() == CiliumReport.Mode.UNKNOWN
+    DataPlane plane = DataPlane.of(node, reports);
+    return (plane.replacesKubeProxy()
+            || (plane == DataPlane.CILIUM_AND_KUBE_PROXY
+                && !checks(node, reports).provesKubeProxy()))
         && !rings.blocked().isEmpty()
         && rings.rings().stream().allMatch(ring -> ring.nodes().isEmpty());
   }

@@ -19,6 +19,7 @@ import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
+import io.herald.model.state.NodeProblems;
 import io.herald.model.state.StateDocument;
 import io.herald.model.state.StateSection;
 import io.herald.speaker.allocation.AllocatorWiring;
@@ -167,7 +168,7 @@ public final class TrialChecks {
 
   /** Returns the faults of this speaker that the update may have caused, without blocking. */
   TrialFaults faults(PodUpdate update, TrialRecord.Parts baseline) {
-    Map<SpeakerPart, PartState> own = own();
+    Map<SpeakerPart, PartState> own = parts();
     own.putAll(allocatorFaults);
     Map<Pod, Map<SpeakerPart, PartState>> others = new HashMap<>();
     for (Pod pod : update.others()) {
@@ -180,8 +181,25 @@ public final class TrialChecks {
     return TrialFaults.of(update, baseline, own, others);
   }
 
-  /** Returns the state of this speaker's nftables rules and of its BGP, without blocking. */
+  /** Returns the state of this speaker's parts for its {@link TrialRecord}, without blocking. */
   Map<SpeakerPart, PartState> own() {
+    return recorded(parts(), nodeRules.map(rules -> rules.status().problem()).orElse(""));
+  }
+
+  /**
+   * Records the node rules as failing on a kernel without {@code dup}, even if the eBPF program
+   * runs. A successor without the program or its privileges would otherwise fail its trial, which
+   * would stop a rollback.
+   */
+  static Map<SpeakerPart, PartState> recorded(Map<SpeakerPart, PartState> parts, String problem) {
+    Map<SpeakerPart, PartState> all = new HashMap<>(parts);
+    if (problem.equals(NodeProblems.NO_DUP_MODULE)) {
+      all.putAll(fault(Kind.NODE_RULES, problem));
+    }
+    return all;
+  }
+
+  private Map<SpeakerPart, PartState> parts() {
     Map<SpeakerPart, PartState> own = ownRules();
     bgp.ifPresent(router -> own.putAll(ownBgp(router)));
     return own;
@@ -272,7 +290,7 @@ public final class TrialChecks {
     Map<SpeakerPart, PartState> results = new HashMap<>();
     // Leave out the rules of a node without kube-proxy. Releases differ in how they detect that and
     // in which rules they load there, so a comparison would blame the update.
-    if (document.rings().enabled() && !document.rings().problem().equals(KubeProxy.REPLACED)) {
+    if (document.rings().enabled() && !document.rings().problem().startsWith(KubeProxy.REPLACED)) {
       results.put(Kind.NODE_RULES.part(), PartState.ofReported(document.rings().problem()));
       results.put(Kind.RULE_FEATURES.part(), ofFailures(document.rules().failures()));
     }

@@ -31,7 +31,7 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.CheckReport;
-import io.herald.model.report.CiliumReport;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
@@ -239,25 +239,30 @@ class StateSectionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // The data plane, Cilium's mode, who returns probes, who does not, and the number of warnings.
-    "CILIUM_AND_KUBE_PROXY, UNKNOWN,           ,  b, 0",
-    "CILIUM_AND_KUBE_PROXY, UNKNOWN,           c, b, 2",
-    "CILIUM_AND_KUBE_PROXY, UNKNOWN,           ,  ,  1",
-    "CILIUM_AND_KUBE_PROXY, BESIDE_KUBE_PROXY, ,  b, 2",
-    "KUBE_PROXY,            UNKNOWN,           ,  b, 2"
+    // The data plane, the forwarding check, who returns probes, who does not, and the warnings.
+    "CILIUM_AND_KUBE_PROXY, UNKNOWN, ,  b, 0",
+    "CILIUM_AND_KUBE_PROXY, UNKNOWN, c, b, 2",
+    "CILIUM_AND_KUBE_PROXY, UNKNOWN, ,  ,  1",
+    "CILIUM_AND_KUBE_PROXY, WORKS,   ,  b, 2",
+    "CILIUM,                UNKNOWN, ,  b, 0",
+    "KUBE_PROXY,            UNKNOWN, ,  b, 2"
   })
   void firewall_isBlamedForLostProbes_unlessCiliumMayDropThemAll(
-      DataPlane dataPlane, CiliumReport.Mode mode, String returns, String blocked, int warnings) {
+      DataPlane dataPlane,
+      CheckReport.Result result,
+      String returns,
+      String blocked,
+      int warnings) {
     var checks =
         new CheckReport(
-                CheckReport.Result.UNKNOWN,
+                result,
                 CheckReport.KubeProxy.HEALTHY,
                 Map.of(),
                 List.of(),
                 List.of(),
                 dataPlane,
                 List.of("eth0"))
-            .withCilium(new CiliumReport(mode, CiliumReport.Agent.HEALTHY));
+            .withCilium(CiliumAgent.HEALTHY);
     var report =
         new SpeakerReport("a", new MemberId("a:1#1"), List.of(), false)
             .withChecks(Optional.empty(), checks);

@@ -187,6 +187,7 @@ class TrialFaultsTest {
   @ParameterizedTest
   @CsvSource({
     "'', an eBPF data plane replaces kube-proxy, 0",
+    "'', an eBPF data plane replaces kube-proxy; the eBPF program needs Linux 6.6, 0",
     "'', the kernel has no module nft_dup_ipv4, 1",
     "a kernel module is probably missing, the kernel has no module nft_dup_ipv4, 0"
   })
@@ -194,6 +195,16 @@ class TrialFaultsTest {
       String old, String own, int faults) {
     assertThat(compare(withRings(own), Map.of(pod("n", "old", true), withRings(old))).ofRevision())
         .hasSize(faults);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"the kernel has no module nft_dup_ipv4, true", "'', false"})
+  void programInPlaceOfDup_isRecordedAsAFailure_soThatARollbackPasses(
+      String problem, boolean fails) {
+    var recorded = TrialChecks.recorded(withRings(""), problem);
+
+    assertThat(recorded.get(SpeakerPart.Kind.NODE_RULES.part()) instanceof PartState.Fails)
+        .isEqualTo(fails);
   }
 
   private static Map<SpeakerPart, PartState> withRings(String problem) {

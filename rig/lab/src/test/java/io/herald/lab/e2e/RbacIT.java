@@ -42,9 +42,6 @@ class RbacIT {
               new Grant(Cluster.HERALD, "", "secrets", "update", "herald-token"),
               "the token of the next key: SharedKeySecretTest"),
           Map.entry(
-              new Grant("", "", "configmaps", "get", "cilium-config"),
-              "Cilium's mode, which only a node with Cilium reads: CiliumIT"),
-          Map.entry(
               new Grant("", "", "pods/status", "patch", ""),
               "that the pods of a dead node are not ready: TwoNodesIT; here every node lives"),
           Map.entry(

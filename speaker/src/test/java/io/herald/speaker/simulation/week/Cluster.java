@@ -15,8 +15,10 @@ final class Cluster extends VirtualTime {
 
   final boolean nodeRules = !oneIn(3);
 
-  /** Whether Cilium replaces kube-proxy, so that the node rules keep no connections. */
+  /** Whether Cilium replaces kube-proxy, so that only the eBPF program keeps connections. */
   final boolean cilium = oneIn(4);
+
+  final boolean program = cilium && nodeRules && oneIn(2);
 
   final int sliceLag = any(LAGS);
   final int watchLag = any(LAGS);
@@ -46,7 +48,7 @@ final class Cluster extends VirtualTime {
   }
 
   boolean keepsTcp() {
-    return nodeRules && !cilium;
+    return program || (nodeRules && !cilium);
   }
 
   @Override
@@ -93,7 +95,7 @@ final class Cluster extends VirtualTime {
   public String toString() {
     return "%s, node rules %s, lags in ms: slices %d, watches %d, kube-proxies %d, gossip %d"
         .formatted(
-            cilium ? "Cilium" : "kube-proxy",
+            cilium ? "Cilium" + (program ? " with the eBPF program" : "") : "kube-proxy",
             nodeRules ? "on" : "off",
             sliceLag,
             watchLag,

@@ -10,8 +10,7 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
-import io.herald.model.report.CiliumReport;
-import io.herald.model.report.CiliumReport.Agent;
+import io.herald.model.report.CiliumAgent;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
@@ -337,10 +336,9 @@ final class Host {
             cluster.cilium ? KubeProxy.ABSENT : kubeProxy,
             Map.of(),
             List.of());
-    Agent agent = proxyDown ? Agent.DOWN : ciliumStarts ? Agent.STARTING : Agent.HEALTHY;
-    return cluster.cilium
-        ? checks.withCilium(new CiliumReport(CiliumReport.Mode.REPLACES_KUBE_PROXY, agent))
-        : checks;
+    CiliumAgent agent =
+        proxyDown ? CiliumAgent.DOWN : ciliumStarts ? CiliumAgent.STARTING : CiliumAgent.HEALTHY;
+    return cluster.cilium ? checks.withCilium(agent) : checks;
   }
 
   private void report() {
@@ -349,13 +347,16 @@ final class Host {
     }
 
     RingReport ring = new RingReport("eth0", IpFamily.IPV4, List.copyOf(verified));
+    NodeRulesStatus status =
+        cluster.cilium
+            ? new NodeRulesStatus(KubeProxy.REPLACED, cluster.program, Set.of(), Set.of(), Map.of())
+            : NodeRulesStatus.STARTING;
     SpeakerReport next =
         new SpeakerReport(name, new MemberId(ip + ":7946#" + process), links, false, process)
             .withBoot(boots)
             .withChecks(Optional.empty(), checks())
             .withNodeRules(
-                Optional.of(NodeRulesStatus.STARTING.withRings(List.of(ring)))
-                    .filter(rules -> cluster.nodeRules));
+                Optional.of(status.withRings(List.of(ring))).filter(rules -> cluster.nodeRules));
     reports.send(
         () -> {
           if (powered) {
