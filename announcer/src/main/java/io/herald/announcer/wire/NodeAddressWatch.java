@@ -6,6 +6,8 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.packets.frame.ArpPacket;
 import io.herald.packets.frame.EthernetFrame;
+import io.herald.packets.frame.NeighborAdvertisement;
+import io.herald.packets.frame.NeighborSolicitation;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
@@ -20,13 +22,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Finds other hosts that send ARP from this node's own IP address, as a clone of its virtual
+ * Finds other hosts that send ARP or NDP from this node's own IP address, as a clone of its virtual
  * machine does. It only listens and reports, and never moves an address. The node's other addresses
  * are not watched, because they may float between hosts. Thread-safe.
  */
 final class NodeAddressWatch {
 
-  /** How long a host is reported after its last frame. An idle host broadcasts ARP only rarely. */
+  /**
+   * How long a host is reported after its last frame. An idle host asks for neighbors only rarely.
+   */
   static final Duration MEMORY = Duration.ofMinutes(3);
 
   private static final int MAX_HOSTS = 4;
@@ -39,19 +43,19 @@ final class NodeAddressWatch {
   private final Map<MacAddress, Sighting> sightings = new LinkedHashMap<>();
 
   /**
-   * Creates a watch, which does nothing unless the node has an IPv4 address.
+   * Creates a watch, which does nothing if the node's address is unknown.
    *
    * @param isLocal tests whether any interface of this node, even an excluded one, has a MAC
    *     address. It may be slow, and is not called on the capture threads
    */
   NodeAddressWatch(
       Optional<IpAddress> address, Predicate<MacAddress> isSpeaker, Predicate<MacAddress> isLocal) {
-    this.address = address.filter(IpAddress::isIpv4);
+    this.address = address;
     this.isSpeaker = isSpeaker;
     this.isLocal = isLocal;
   }
 
-  /** Returns the ranges to capture. An empty list stays empty, because it captures all ARP. */
+  /** Returns the ranges to capture. An empty list stays empty, because it captures everything. */
   List<IpRange> withNodeAddress(Collection<IpRange> pools) {
     List<IpRange> ranges = new ArrayList<>(pools);
     address.filter(own -> !pools.isEmpty()).ifPresent(own -> ranges.add(IpRange.of(own)));
@@ -59,13 +63,33 @@ final class NodeAddressWatch {
   }
 
   void onFrame(Link link, EthernetFrame frame, long now) {
-    if (frame.payload() instanceof ArpPacket arp
-        && address.filter(arp.senderProtocol()::equals).isPresent()
-        && link.subnets().stream().anyMatch(own -> own.address().equals(arp.senderProtocol()))
-        && link.macs().noneMatch(arp.senderHardware()::equals)
-        && !isSpeaker.test(frame.source())) {
-      record(arp.senderHardware(), link, now);
+    address
+        .flatMap(own -> claimant(frame, own).filter(mac -> isConfigured(own, link)))
+        .filter(mac -> link.macs().noneMatch(mac::equals) && !isSpeaker.test(frame.source()))
+        .ifPresent(mac -> record(mac, link, now));
+  }
+
+  private static boolean isConfigured(IpAddress own, Link link) {
+    return link.subnets().stream().anyMatch(subnet -> subnet.address().equals(own));
+  }
+
+  /**
+   * Returns the MAC address that a frame makes its receivers use for an IP address. Duplicate
+   * address detection names none, and a proxy's advertisement lacks the flag Override.
+   */
+  private static Optional<MacAddress> claimant(EthernetFrame frame, IpAddress own) {
+    if (frame.payload() instanceof ArpPacket arp && arp.senderProtocol().equals(own)) {
+      return Optional.of(arp.senderHardware());
     }
+    if (frame.payload() instanceof NeighborSolicitation asked && asked.source().equals(own)) {
+      return Optional.ofNullable(asked.sourceLinkLayer());
+    }
+    if (frame.payload() instanceof NeighborAdvertisement told
+        && told.override()
+        && told.target().equals(own)) {
+      return Optional.ofNullable(told.targetLinkLayer());
+    }
+    return Optional.empty();
   }
 
   private synchronized void record(MacAddress mac, Link link, long now) {

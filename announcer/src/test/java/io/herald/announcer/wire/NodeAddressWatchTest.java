@@ -9,16 +9,22 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.packets.capture.CaptureFilter;
 import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.EthernetFrame;
+import io.herald.packets.frame.NeighborAdvertisement;
+import io.herald.packets.frame.NeighborSolicitation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class NodeAddressWatchTest {
   private static final IpAddress OWN = IpAddress.parse("192.0.2.1");
+  private static final IpAddress OWN_IPV6 = IpAddress.parse("2001:db8::1");
   private static final MacAddress CLONE = new MacAddress(0x99);
 
   private final Set<MacAddress> ownCards = new HashSet<>(Set.of(new MacAddress(3)));
@@ -60,6 +66,37 @@ class NodeAddressWatchTest {
     hear(subnet, new MacAddress(sender), IpAddress.parse(address));
 
     assertThat(watch.problems(0)).isEmpty();
+  }
+
+  static List<Arguments> ndpFrames() {
+    IpAddress other = IpAddress.parse("2001:db8::2");
+    var proxied = new NeighborAdvertisement(other, other, true, true, false, OWN_IPV6, CLONE);
+    return List.of(
+        Arguments.of("a clone asks", NeighborSolicitation.request(CLONE, OWN_IPV6, other), 1),
+        Arguments.of(
+            "a clone advertises", NeighborAdvertisement.unsolicited(CLONE, other, OWN_IPV6), 1),
+        Arguments.of("a neighbor asks", NeighborSolicitation.request(CLONE, other, OWN_IPV6), 0),
+        Arguments.of(
+            "a neighbor advertises", NeighborAdvertisement.unsolicited(CLONE, other, other), 0),
+        Arguments.of("a host tests the address", NeighborSolicitation.probe(CLONE, OWN_IPV6), 0),
+        Arguments.of("a proxy answers", new EthernetFrame(new MacAddress(1), CLONE, proxied), 0),
+        Arguments.of(
+            "a reflected frame",
+            NeighborSolicitation.request(new MacAddress(1), OWN_IPV6, other),
+            0));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("ndpFrames")
+  void ipv6_onlyAClaimOfTheAddressIsReported(String name, EthernetFrame frame, int expected) {
+    var ipv6 = new NodeAddressWatch(Optional.of(OWN_IPV6), mac -> false, mac -> false);
+    var subnets = List.of(new Cidr(OWN_IPV6, 64));
+
+    ipv6.onFrame(new Link("eth0", 2, new MacAddress(1), true, true, subnets), frame, 0);
+
+    assertThat(ipv6.problems(0))
+        .hasSize(expected)
+        .allMatch(problem -> problem.message().matches(".*:99, .* 2001:db8::1 .*:01"));
   }
 
   @Test
