@@ -7,6 +7,7 @@ import io.herald.model.net.Link;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Node;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,8 +27,10 @@ import java.util.stream.Collectors;
 final class Segments {
   /**
    * A node's interface on a layer 2 segment, and the node's own address in the segment's subnet.
+   *
+   * @param registered whether the Node object lists the address
    */
-  record Attachment(Link link, IpAddress address) {
+  record Attachment(Link link, IpAddress address, boolean registered) {
     /**
      * Returns the address to which other nodes pass packets of this family, if the interface has
      * one. For IPv6 it is the link-local address, since that never floats between nodes.
@@ -39,7 +42,8 @@ final class Segments {
     }
   }
 
-  private final Map<Cidr, SortedMap<String, Attachment>> segments =
+  /** The attachments of each node to each subnet. A node with two cards in a subnet has two. */
+  private final Map<Cidr, Map<String, List<Attachment>>> segments =
       new TreeMap<>(Comparator.comparing(Cidr::address).thenComparingInt(Cidr::prefixLength));
 
   /** The interfaces of each node on which clients could arrive. */
@@ -69,13 +73,8 @@ final class Segments {
             segments
                 .computeIfAbsent(
                     new Cidr(subnet.network(), subnet.prefixLength()), unused -> new TreeMap<>())
-                .merge(
-                    speaker.node(),
-                    new Attachment(link, own),
-                    (attachment, other) ->
-                        registered.contains(own) && !registered.contains(attachment.address())
-                            ? other
-                            : attachment);
+                .computeIfAbsent(speaker.node(), unused -> new ArrayList<>())
+                .add(new Attachment(link, own, registered.contains(own)));
           }
         }
       }
@@ -96,12 +95,38 @@ final class Segments {
         .filter(segment -> hasAll(segment.getValue(), announcers, address.family()))
         .max(
             Comparator.comparing(
-                    (Map.Entry<Cidr, SortedMap<String, Attachment>> segment) ->
+                    (Map.Entry<Cidr, Map<String, List<Attachment>>> segment) ->
                         segment.getKey().contains(address))
                 .thenComparing(segment -> routers.stream().anyMatch(segment.getKey()::contains))
                 .thenComparingInt(segment -> segment.getValue().size()))
-        .map(Map.Entry::getValue)
+        .map(segment -> chooseAll(segment.getValue(), announcers, address.family()))
         .orElseGet(TreeMap::new);
+  }
+
+  private static SortedMap<String, Attachment> chooseAll(
+      Map<String, List<Attachment>> segment,
+      Map<String, LinkSelection> announcers,
+      IpFamily family) {
+    SortedMap<String, Attachment> chosen = new TreeMap<>();
+    segment.forEach(
+        (node, all) ->
+            choose(all, announcers.getOrDefault(node, LinkSelection.ALL), family)
+                .ifPresent(attachment -> chosen.put(node, attachment)));
+    return chosen;
+  }
+
+  /**
+   * Chooses among a node's interfaces in one subnet as for an address that is not spread. Of that
+   * interface's addresses, one that the Node object lists wins, because the others may float.
+   */
+  private static Optional<Attachment> choose(
+      List<Attachment> all, LinkSelection allowed, IpFamily family) {
+    return all.stream()
+        .filter(attachment -> allowed.includes(attachment.link().name()))
+        .min(
+            Comparator.comparing((Attachment attachment) -> !attachment.link().carrier())
+                .thenComparing(Attachment::link, Link.bestFirst(family))
+                .thenComparing(attachment -> !attachment.registered()));
   }
 
   /**
@@ -131,14 +156,17 @@ final class Segments {
   }
 
   private static boolean hasAll(
-      Map<String, Attachment> attachments, Map<String, LinkSelection> announcers, IpFamily family) {
+      Map<String, List<Attachment>> segment,
+      Map<String, LinkSelection> announcers,
+      IpFamily family) {
     return announcers.entrySet().stream()
         .allMatch(
-            announcer -> {
-              Attachment attachment = attachments.get(announcer.getKey());
-              return attachment != null
-                  && announcer.getValue().includes(attachment.link().name())
-                  && attachment.nextHop(family).isPresent();
-            });
+            announcer ->
+                choose(
+                        segment.getOrDefault(announcer.getKey(), List.of()),
+                        announcer.getValue(),
+                        family)
+                    .flatMap(attachment -> attachment.nextHop(family))
+                    .isPresent());
   }
 }
