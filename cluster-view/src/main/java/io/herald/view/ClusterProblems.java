@@ -77,13 +77,27 @@ public final class ClusterProblems {
             .filter(problem -> problem.is(ProblemCode.NODE_ADDRESS_CHANGED))
             .map(Problem::subject)
             .collect(Collectors.toSet());
-    return found.stream()
+    return withOneTakeoverForEachNode(found)
         .filter(
             problem ->
                 !(explained.contains(problem.subject()) && SYMPTOMS.contains(problem.code())))
         .distinct()
         .sorted(Comparator.comparing(Problem::severity))
         .toList();
+  }
+
+  /** Every standby reports the same short outage of a node, and the fix is the same for all. */
+  private static Stream<Problem> withOneTakeoverForEachNode(List<Problem> found) {
+    Map<String, Problem> takeovers = new TreeMap<>();
+    List<Problem> others = new ArrayList<>();
+    for (Problem problem : found) {
+      if (problem.is(ProblemCode.PREMATURE_TAKEOVER)) {
+        takeovers.putIfAbsent(problem.subject(), problem);
+      } else {
+        others.add(problem);
+      }
+    }
+    return Stream.concat(others.stream(), takeovers.values().stream());
   }
 
   /**

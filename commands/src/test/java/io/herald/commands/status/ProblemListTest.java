@@ -282,6 +282,20 @@ class ProblemListTest {
   }
 
   @Test
+  void severalStandbysTookOverTooEarly_eachFormerOwnerIsListedOnce() {
+    String takeover =
+        "{\"code\": \"PrematureTakeover\", \"severity\": \"warning\", \"subject\": \"%s\", \"message\": \"%s\"}";
+    String first = takeover.formatted("n3", "a") + ", " + takeover.formatted("n4", "b");
+
+    assertThat(
+            list(
+                Scene.view("n1", ALLOCATES + ", \"problems\": [" + first + "]"),
+                Scene.view("n2", "\"problems\": [" + takeover.formatted("n3", "c") + "]")))
+        .filteredOn(problem -> problem.contains("PrematureTakeover"))
+        .containsExactly("warning PrematureTakeover n3", "warning PrematureTakeover n4");
+  }
+
+  @Test
   void manyProblemsOfOneKind_areSummarized() {
     List<Problem> all =
         IntStream.range(0, 10_000)
