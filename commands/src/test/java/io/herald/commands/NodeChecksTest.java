@@ -81,7 +81,7 @@ class NodeChecksTest {
         """
         metadata: {name: web, namespace: default}
         spec: {type: LoadBalancer, clusterIP: 10.96.0.1, clusterIPs: [10.96.0.1],
-          ports: [{port: 80}], externalTrafficPolicy: %s}
+          selector: {app: web}, ports: [{port: 80}], externalTrafficPolicy: %s}
         status: {loadBalancer: {ingress: [{ip: 192.168.1.210}]}}
         """
             .formatted(policy));
@@ -317,6 +317,8 @@ class NodeChecksTest {
           NONE           | SILENT   | ACCEPTED | 1 | does not answer .* the pods work, so check on n1 that kube-proxy
           NONE           | REFUSED  | REFUSED  | 1 | refuses connections .* set targetPort
           PROBES_DROPPED | SILENT   | SILENT   | 0 | is announced .*\\sWhether 192.168.1.210 answers is unknown: the test got no answer through n1
+          NO_CLIENT_FAILS | SILENT  | SILENT   | 0 | is announced .*\\s.* unknown: .* seen no client fail. If a client .* forward chain of the firewall on n1
+          OTHER_SUBNET   | SILENT   | SILENT   | 0 | is announced .*\\s.* unknown: .* from outside the address
           FROM_LATER     | SILENT   | SILENT   | 0 | is announced .*\\s.* unknown: no other speaker has run the test
           """)
   void explain_beginsWithTheResultOfItsTest(
@@ -334,6 +336,47 @@ class NodeChecksTest {
     assertThat(out).containsPattern("^default/web " + start);
     assertThat(herald("explain", "default/web", "-o", "json")).isEqualTo(status);
     assertThat(Tree.parse(out).objects("tests").get(0).text("address")).isEqualTo("192.168.1.210");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {}                                       | false | SILENT   | 0 | unknown: .* the NetworkPolicy lan may admit
+          {podSelector: {matchLabels: {app: web}}} | false | SILENT   | 0 | unknown: .* the NetworkPolicy lan may admit
+          {podSelector: {matchLabels: {tier: a}}}  | false | SILENT   | 0 | unknown: .* the NetworkPolicy lan may admit
+          {podSelector: {matchLabels: {app: db}}}  | false | SILENT   | 1 | forward chain of the firewall on n1
+          {policyTypes: [Egress]}                  | false | SILENT   | 1 | forward chain of the firewall on n1
+          {}                                       | true  | SILENT   | 1 | its clients get no answer either; .* forward chain of the firewall on n1
+          {}                                       | false | ACCEPTED | 1 | the pods work
+          forbidden                                | false | SILENT   | 0 | unknown: .* policies cannot be listed
+          cilium in default                        | false | SILENT   | 0 | unknown: .* ciliumnetworkpolicies.cilium.io may admit
+          cilium in shop                           | false | SILENT   | 1 | forward chain of the firewall on n1
+          """)
+  void explain_aPolicyMayDropOnlyTheTest_failsOnlyWithOtherEvidence(
+      String policy, boolean clientsFail, String atNodePort, int status, String pattern)
+      throws IOException {
+    if (policy.equals("forbidden")) {
+      cluster.forbid("networkpolicies");
+    } else if (policy.startsWith("cilium in ")) {
+      cluster.put("/apis/cilium.io", "versions: [{groupVersion: cilium.io/v2}]");
+      cluster.put(
+          "ciliumnetworkpolicies/lan",
+          "metadata: {namespace: %s}".formatted(policy.replace("cilium in ", "")));
+    } else {
+      cluster.put("networkpolicies/lan", "metadata: {name: lan}\nspec: " + policy);
+    }
+    String test =
+        """
+        "test": {"obstacle": "NONE", "node": "n1", "clientsFail": %s, "ports": [
+          {"port": 80, "result": "SILENT", "nodePort": 30080, "nodePortResult": "%s"}]}
+        """;
+    says("n1", ANNOUNCES);
+    says("n2", ALLOCATES, PLAN.formatted("n1"), test.formatted(clientsFail, atNodePort));
+
+    assertThat(herald("explain", "default/web")).as(out).isEqualTo(status);
+    assertThat(out).containsPattern(pattern);
   }
 
   @Test

@@ -129,7 +129,7 @@ public final class ExplainCommand extends ClusterSubcommand {
     Service found = decision.asAnnounced(written);
     TestedAddresses tests =
         announcement.isAnnounced()
-            ? TestedAddresses.run(found, client, speakers)
+            ? TestedAddresses.run(found, object, client, speakers)
             : TestedAddresses.NONE;
     Diagnosis diagnosis = tests.failure().orElse(announcement);
     List<Map<String, Object>> addresses = new ArrayList<>();

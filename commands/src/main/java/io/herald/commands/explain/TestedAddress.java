@@ -13,21 +13,48 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Judges and words the test of one address of a Service. It does no I/O. */
-record TestedAddress(Service service, IpAddress address, ServiceTestAnswer answer) {
+/**
+ * Judges and words the test of one address of a Service. It does no I/O.
+ *
+ * @param policy the result of {@link PodPolicies#find}, if {@link #isSilentOnlyForTheTest} holds
+ */
+record TestedAddress(
+    Service service, IpAddress address, ServiceTestAnswer answer, Optional<String> policy) {
+
+  /**
+   * Returns whether the test's silence is the only sign of a fault, so that a network policy could
+   * explain it. A policy would also drop the test of a node port, which leads to the same pods.
+   */
+  boolean isSilentOnlyForTheTest() {
+    return answer.obstacle() == Obstacle.NONE
+        && has(Result.SILENT)
+        && !has(Result.ACCEPTED)
+        && !nodePortAccepts()
+        && !answer.clientsFail();
+  }
+
+  TestedAddress withPolicy(Optional<String> found) {
+    return isSilentOnlyForTheTest() ? new TestedAddress(service, address, answer, found) : this;
+  }
+
+  private boolean isConclusive() {
+    return answer.obstacle() == Obstacle.NONE && policy.isEmpty();
+  }
 
   /**
    * Returns a diagnosis if no tested port accepts connections. Refusals alone count only if all
    * ports were tested, because a DNS server may serve UDP and refuse TCP.
    */
   Optional<Diagnosis> failure() {
-    if (answer.obstacle() != Obstacle.NONE || has(Result.ACCEPTED)) {
+    if (!isConclusive() || has(Result.ACCEPTED)) {
       return Optional.empty();
     }
     String where = " at %s, which %s announces: %s".formatted(address, answer.node(), results());
     if (has(Result.SILENT)) {
+      String clients = answer.clientsFail() ? ", and its clients get no answer either" : "";
       return Optional.of(
-          new Diagnosis("NoAnswer", service.key() + " does not answer" + where, silenceAdvice()));
+          new Diagnosis(
+              "NoAnswer", service.key() + " does not answer" + where + clients, silenceAdvice()));
     }
     return has(Result.REFUSED) && answer.ports().size() == service.exposure().ports().size()
         ? Optional.of(
@@ -42,9 +69,13 @@ record TestedAddress(Service service, IpAddress address, ServiceTestAnswer answe
     return answer.ports().stream().anyMatch(port -> port.result() == result);
   }
 
+  private boolean nodePortAccepts() {
+    return answer.ports().stream().anyMatch(port -> port.nodePortResult() == Result.ACCEPTED);
+  }
+
   /** A node port that works clears the pods, because it leads to the same ones. */
   private String silenceAdvice() {
-    return answer.ports().stream().anyMatch(port -> port.nodePortResult() == Result.ACCEPTED)
+    return nodePortAccepts()
         ? "the pods work, so check on %s that kube-proxy has rules for %s, and that no firewall drops that address"
             .formatted(answer.node(), address)
         : ServiceTestAnswer.adviceForSilence(answer.node());
@@ -52,7 +83,7 @@ record TestedAddress(Service service, IpAddress address, ServiceTestAnswer answe
 
   /** Returns the result as a sentence, for an address without a {@link #failure}. */
   String sentence() {
-    return answer.obstacle() == Obstacle.NONE
+    return isConclusive()
         ? "Tested %s through %s just now: %s.".formatted(address, answer.node(), results())
         : "Whether %s answers is unknown: %s.".formatted(address, obstacle());
   }
@@ -83,7 +114,7 @@ record TestedAddress(Service service, IpAddress address, ServiceTestAnswer answe
 
   private String obstacle() {
     return switch (answer.obstacle()) {
-      case NONE -> "";
+      case NONE -> policy.map(this::doubtfulSilence).orElse("");
       case UNAVAILABLE ->
           "no other speaker has run the test, which needs the forwarding check and a release after 0.8.0";
       case EXEMPT -> "the annotation herald.io/probe: \"false\" forbids a test";
@@ -93,10 +124,15 @@ record TestedAddress(Service service, IpAddress address, ServiceTestAnswer answe
       case NO_PATH -> "a test needs a second node on the subnet of the announcing one";
       case BUSY -> "the speakers are running too many other tests";
       case UNREADABLE -> "the speaker that was asked for a test could not read the Service";
-      case PROBES_DROPPED ->
-          "the test got no answer through %s, but neither do the probes of default/kubernetes; check the forward chain of that node's firewall"
-              .formatted(answer.node());
+      case PROBES_DROPPED -> doubtfulSilence("neither do the probes of default/kubernetes");
+      case NO_CLIENT_FAILS -> doubtfulSilence("that node has seen no client fail");
+      case OTHER_SUBNET -> doubtfulSilence("it came from outside the address's subnet");
     };
+  }
+
+  private String doubtfulSilence(String doubt) {
+    return "the test got no answer through %s, but %s. If a client gets no answer either, %s"
+        .formatted(answer.node(), doubt, silenceAdvice());
   }
 
   /** Returns the entry of the field {@code tests}. */

@@ -1,6 +1,7 @@
 package io.herald.commands.explain;
 
 import io.herald.commands.client.HeraldClient;
+import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -24,26 +25,40 @@ record TestedAddresses(List<TestedAddress> all) {
   /** The most addresses of one Service that are tested. */
   private static final int MAX_ADDRESSES = 8;
 
-  /** Has speakers test the Service's addresses, unless its spec rules that out. */
-  static TestedAddresses run(Service service, HeraldClient client, Speakers speakers)
+  /**
+   * Has speakers test the Service's addresses, unless its spec rules that out.
+   *
+   * @param object the Service as the API server has it
+   */
+  static TestedAddresses run(Service service, Tree object, HeraldClient client, Speakers speakers)
+      throws IOException {
+    List<TestedAddress> tested = ask(service, client, speakers);
+    Optional<String> policy =
+        tested.stream().anyMatch(TestedAddress::isSilentOnlyForTheTest)
+            ? PodPolicies.find(client.cluster(), object)
+            : Optional.empty();
+    return new TestedAddresses(tested.stream().map(one -> one.withPolicy(policy)).toList());
+  }
+
+  private static List<TestedAddress> ask(Service service, HeraldClient client, Speakers speakers)
       throws IOException {
     List<IpAddress> addresses = service.ingress().stream().limit(MAX_ADDRESSES).toList();
     Obstacle own = Obstacle.of(service.exposure());
     Map<IpAddress, String> owners = own == Obstacle.NONE ? owners(addresses, speakers) : Map.of();
     Map<IpAddress, ServiceTestAnswer> answers = client.tester(speakers).test(service.key(), owners);
     Obstacle notAsked = own == Obstacle.NONE ? Obstacle.NO_OWNER : own;
-    return new TestedAddresses(
-        addresses.stream()
-            .map(
-                address ->
-                    new TestedAddress(
-                        service,
+    return addresses.stream()
+        .map(
+            address ->
+                new TestedAddress(
+                    service,
+                    address,
+                    answers.getOrDefault(
                         address,
-                        answers.getOrDefault(
-                            address,
-                            ServiceTestAnswer.skipped(
-                                owners.containsKey(address) ? Obstacle.UNAVAILABLE : notAsked))))
-            .toList());
+                        ServiceTestAnswer.skipped(
+                            owners.containsKey(address) ? Obstacle.UNAVAILABLE : notAsked)),
+                    Optional.empty()))
+        .toList();
   }
 
   /**

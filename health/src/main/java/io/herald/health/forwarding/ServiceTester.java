@@ -135,12 +135,18 @@ public final class ServiceTester {
     /** Returns the node port for a Service's port, at the owner's address on the probed subnet. */
     private Optional<Socket> nodeSocket(int port) {
       int nodePort = service.nodePorts().getOrDefault(port, 0);
-      return topology.link(path.node(), path.link()).stream()
-          .flatMap(link -> link.subnets().stream())
-          .filter(subnet -> nodePort != 0 && subnet.contains(path.source()))
+      return sharedSubnets()
+          .filter(subnet -> nodePort != 0)
           .map(Cidr::address)
           .map(node -> new Socket(node, nodePort))
           .findFirst();
+    }
+
+    /** Returns the owner's subnets that contain the source address of the SYNs. */
+    private Stream<Cidr> sharedSubnets() {
+      return topology.link(path.node(), path.link()).stream()
+          .flatMap(link -> link.subnets().stream())
+          .filter(subnet -> subnet.contains(path.source()));
     }
 
     private List<Socket> notAccepted() {
@@ -194,12 +200,12 @@ public final class ServiceTester {
       if (results.isEmpty()) {
         return ServiceTestAnswer.skipped(Obstacle.NO_PATH);
       }
-      boolean inconclusive =
-          results.values().stream().allMatch(Result.SILENT::equals)
-              && topology.dropsAllProbes(path.node(), path.link())
-              && topology.failingPorts(path.node(), address).isEmpty();
+      List<Integer> silent = portsWith(Result.SILENT);
+      boolean clientsFail =
+          topology.failingPorts(path.node(), address).stream().anyMatch(silent::contains);
+      boolean conclusive = clientsFail || silent.isEmpty() || !portsWith(Result.ACCEPTED).isEmpty();
       return new ServiceTestAnswer(
-          inconclusive ? Obstacle.PROBES_DROPPED : Obstacle.NONE,
+          conclusive ? Obstacle.NONE : doubt(),
           path.node(),
           ports.stream()
               .map(
@@ -209,7 +215,29 @@ public final class ServiceTester {
                           result(new Socket(address, port)),
                           service.nodePorts().getOrDefault(port, 0),
                           nodeSocket(port).map(this::result).orElse(Result.UNTESTED)))
-              .toList());
+              .toList(),
+          clientsFail);
+    }
+
+    private List<Integer> portsWith(Result wanted) {
+      return ports.stream().filter(port -> result(new Socket(address, port)) == wanted).toList();
+    }
+
+    /**
+     * Returns why clients may get answers although the test got none. A filter can admit them and
+     * drop the nodes. If nothing watches the clients, a node on the address's subnet counts as one.
+     */
+    private Obstacle doubt() {
+      if (results.values().stream().allMatch(Result.SILENT::equals)
+          && topology.dropsAllProbes(path.node(), path.link())) {
+        return Obstacle.PROBES_DROPPED;
+      }
+      if (topology.watchesClients(path.node())) {
+        return Obstacle.NO_CLIENT_FAILS;
+      }
+      return sharedSubnets().anyMatch(subnet -> subnet.contains(address))
+          ? Obstacle.NONE
+          : Obstacle.OTHER_SUBNET;
     }
   }
 }

@@ -126,6 +126,15 @@ public record Topology(
         .toList();
   }
 
+  /** Returns whether a node has the rules from which it learns its {@link #failingPorts}. */
+  boolean watchesClients(String node) {
+    return DataPlane.of(node, reports).allows(DataPlane.Feature.SKIPPING_PODS)
+        && Optional.ofNullable(reports.get(node))
+            .flatMap(SpeakerReport::nodeRules)
+            .filter(rules -> rules.settled() || rules.problem().isEmpty())
+            .isPresent();
+  }
+
   /**
    * Returns whether probes are known not to pass an interface of a node, whatever their Service. An
    * unanswered probe then says nothing about the clients.

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
+import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.report.NodeRulesStatus;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
@@ -19,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,7 +86,10 @@ class ServiceTesterTest {
     assertThat(finish())
         .isEqualTo(
             new ServiceTestAnswer(
-                Obstacle.NONE, "n1", List.of(new Port(80, Result.SILENT, 30080, Result.REFUSED))));
+                Obstacle.NONE,
+                "n1",
+                List.of(new Port(80, Result.SILENT, 30080, Result.REFUSED)),
+                false));
     assertThat(sent).hasSize(6);
     assertThat(cancelled).hasSize(5);
   }
@@ -96,6 +104,38 @@ class ServiceTesterTest {
     lan.failingClients.add(IPV4);
     start("n2", WEB, IPV4);
     assertThat(finish().obstacle()).isEqualTo(Obstacle.NONE);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a filter may drop only the nodes,  true,  false, 24, NO_CLIENT_FAILS",
+    "clients fail too,                  true,  true,  24, NONE",
+    "the tester is like a client,       false, false, 24, NONE",
+    "clients come from another subnet,  false, false, 25, OTHER_SUBNET",
+    "clients there fail too,            true,  true,  25, NONE"
+  })
+  void silence_countsOnlyIfClientsFareAlike(
+      String name, boolean nodeRules, boolean clientsFail, int prefix, Obstacle expected) {
+    if (clientsFail) {
+      lan.failingClients.add(IPV4);
+    }
+    Topology seen = lan.run(3).topology("n2");
+    var reports = new TreeMap<>(seen.reports());
+    SpeakerReport owner = reports.get("n1");
+    Link card = owner.links().get(0);
+    var subnets = List.of(Cidr.parse("192.0.2.1/" + prefix));
+    var links = List.of(new Link(card.name(), card.index(), card.mac(), true, true, subnets));
+    reports.put(
+        "n1",
+        new SpeakerReport("n1", owner.memberId(), links, false)
+            .withChecks(Optional.empty(), owner.checks())
+            .withNodeRules(Optional.of(NodeRulesStatus.STARTING).filter(rules -> nodeRules)));
+
+    tester.start(new Topology("n2", reports, seen.nodes(), seen.plan()), WEB, IPV4, answers::add);
+
+    assertThat(finish())
+        .returns(expected, ServiceTestAnswer::obstacle)
+        .returns(clientsFail, ServiceTestAnswer::clientsFail);
   }
 
   @Test

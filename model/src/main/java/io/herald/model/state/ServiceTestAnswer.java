@@ -9,8 +9,10 @@ import java.util.List;
  * explain}. The components' names are those of the JSON fields.
  *
  * @param node the owner; empty if nothing was sent
+ * @param clientsFail whether the owner has seen real clients get no answer at a silent port
  */
-public record ServiceTestAnswer(Obstacle obstacle, String node, List<Port> ports) {
+public record ServiceTestAnswer(
+    Obstacle obstacle, String node, List<Port> ports, boolean clientsFail) {
 
   /** Why a test shows nothing. The answer of another release reads as the first constant. */
   public enum Obstacle {
@@ -28,7 +30,11 @@ public record ServiceTestAnswer(Obstacle obstacle, String node, List<Port> ports
     /** The speaker could not read the Service from the API server. */
     UNREADABLE,
     /** Nothing has answered, but the owner drops the probes of other Services too. */
-    PROBES_DROPPED;
+    PROBES_DROPPED,
+    /** The address is silent, but the owner watches its clients and has seen none of them fail. */
+    NO_CLIENT_FAILS,
+    /** The address is silent for a node outside its subnet, which a firewall may treat apart. */
+    OTHER_SUBNET;
 
     /** Returns what in a Service's own spec prevents a test. */
     public static Obstacle of(Exposure exposure) {
@@ -60,7 +66,7 @@ public record ServiceTestAnswer(Obstacle obstacle, String node, List<Port> ports
   public record Port(long port, Result result, long nodePort, Result nodePortResult) {}
 
   public static ServiceTestAnswer skipped(Obstacle obstacle) {
-    return new ServiceTestAnswer(obstacle, "", List.of());
+    return new ServiceTestAnswer(obstacle, "", List.of(), false);
   }
 
   /** Returns what to check if a Service with a ready pod is silent through a node. */

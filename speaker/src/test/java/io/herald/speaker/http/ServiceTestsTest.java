@@ -46,7 +46,7 @@ class ServiceTestsTest {
                   .filter(unused -> !key.name().equals("gone")),
           (service, address) ->
               CompletableFuture.completedFuture(
-                  new ServiceTestAnswer(Obstacle.NONE, "n1", List.of())));
+                  new ServiceTestAnswer(Obstacle.NONE, "n1", List.of(), false)));
 
   @ParameterizedTest
   @CsvSource({
