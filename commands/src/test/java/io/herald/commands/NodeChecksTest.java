@@ -380,6 +380,25 @@ class NodeChecksTest {
   }
 
   @Test
+  void explain_noNodeRunsFrr_wordsTheFixForTheInstallation() throws IOException {
+    String metadata = "metadata: {name: lan, namespace: herald-system}\n";
+    cluster.put("l2advertisements/lan", metadata + "spec: {ipAddressPools: [other]}");
+    cluster.put("bgpadvertisements/lan", metadata);
+    cluster.put(
+        "bgppeers/lan", metadata + "spec: {myASN: 1, peerASN: 2, peerAddress: 192.168.1.9}");
+    cluster.put(
+        "daemonsets/speaker",
+        "metadata: {name: speaker, namespace: herald-system, annotations: {meta.helm.sh/release-name: lb}}");
+    says("n1", PLAN.formatted("n1"));
+    says("n2", ALLOCATES, PLAN.formatted("n1"));
+
+    assertThat(herald("explain", "default/web")).as(out).isEqualTo(1);
+    assertThat(out.lines().findFirst().orElseThrow())
+        .contains("speakers: set the Helm value speaker.frr.enabled=true", "release lb manages");
+    assertThat(out).doesNotContain("bin/install");
+  }
+
+  @Test
   void explain_failureOfTheOtherFamily_doesNotCount() throws IOException {
     says("n1", ANNOUNCES, FAILED.formatted("IPv6"));
     says("n2", ALLOCATES, PLAN.formatted("n1"));

@@ -1,6 +1,7 @@
 package io.herald.allocator.explain;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.Service;
 import io.herald.model.state.AllocatorSection.LastMove;
@@ -46,8 +47,20 @@ public record ServiceAnswer(
    * Why a Service has no address or is not announced. All components are empty if there is no such
    * problem.
    */
-  public record Reason(String cause, String message, String fix) {
+  public record Reason(String cause, String message, String fix, List<Fix.Part> fixParts) {
     static final Reason NONE = new Reason("", "", "");
+
+    Reason(String cause, String message, String fix) {
+      this(cause, message, fix, List.of());
+    }
+
+    Reason(String cause, String message, Fix fix) {
+      this(cause, message, fix.toString(), fix.partsForJson());
+    }
+
+    public Fix remedy() {
+      return Fix.read(fix, fixParts);
+    }
 
     public boolean exists() {
       return !cause.isEmpty();

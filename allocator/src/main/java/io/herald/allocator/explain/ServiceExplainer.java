@@ -127,9 +127,9 @@ public final class ServiceExplainer {
             dead ->
                 reason.exists()
                     ? new Reason(
-                        reason.cause(), dead.message() + "; " + reason.message(), dead.fix())
+                        reason.cause(), dead.message() + "; " + reason.message(), dead.remedy())
                     : new Reason(
-                        ProblemCode.PODS_ON_DEAD_NODES.label(), dead.message(), dead.fix()))
+                        ProblemCode.PODS_ON_DEAD_NODES.label(), dead.message(), dead.remedy()))
         .orElse(reason);
   }
 
@@ -218,16 +218,16 @@ public final class ServiceExplainer {
             .filter(unused -> why.cause() == Cause.NO_ELIGIBLE_NODE)
             .collect(Collectors.toSet());
     if (all.equals(Set.of(Refusal.NO_LOCAL_ENDPOINT))) {
-      return new Reason("NoLocalEndpoint", message, why.fix());
+      return new Reason("NoLocalEndpoint", message, why.remedy());
     } else if (all.equals(Set.of(Refusal.NOT_SELECTED))) {
-      return new Reason("NoNodeSelected", message, why.fix());
+      return new Reason("NoNodeSelected", message, why.remedy());
     } else if (all.equals(Set.of(Refusal.EXCLUDED))) {
       return new Reason(
           "NodesExcluded",
           message,
           "remove the label from a node with kubectl herald drain NODE --undo");
     }
-    return new Reason(why.cause().toString(), message, why.fix());
+    return new Reason(why.cause().toString(), message, why.remedy());
   }
 
   /**

@@ -1,11 +1,18 @@
 package io.herald.announcer.wire;
 
+import io.herald.model.problem.Fix;
+
 /**
  * A problem that interferes with announcing, and its fix.
  *
  * @param subject the affected interface, capability or library
  */
-public record WireProblem(Kind kind, String subject, String message, String fix) {
+public record WireProblem(Kind kind, String subject, String message, Fix fix) {
+
+  /** Creates a problem whose fix is the same for every installation. */
+  public WireProblem(Kind kind, String subject, String message, String fix) {
+    this(kind, subject, message, Fix.text(fix));
+  }
 
   public enum Kind {
     /** The process lacks CAP_NET_RAW, so it cannot open packet sockets or announce any address. */

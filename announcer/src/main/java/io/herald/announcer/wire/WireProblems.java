@@ -1,6 +1,7 @@
 package io.herald.announcer.wire;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.problem.Fix;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -51,7 +52,7 @@ final class WireProblems {
             WireProblem.Kind.INTERFACE_FAILED,
             name,
             "interface " + name + " cannot be opened: " + reason,
-            "add it to herald.network.excluded-interfaces if it is not needed"));
+            Fix.edit("add it to herald.network.excluded-interfaces if it is not needed")));
   }
 
   void interfaceOpened(String name) {
@@ -84,7 +85,7 @@ final class WireProblems {
             "",
             "no interface of this node can be used"
                 + (reasons.isEmpty() ? "; it has none" : "; left out: " + reasons),
-            "bring one up, or correct herald.network.excluded-interfaces"));
+            Fix.edit("bring one up, or correct herald.network.excluded-interfaces")));
   }
 
   /**
@@ -187,8 +188,9 @@ final class WireProblems {
                   + " drops the replies that speakers send on behalf of another node, most recently of "
                   + node
                   + ": addresses therefore move whenever their speaker stops, which can cut connections",
-              "configure the switches not to compare ARP with the frame's source (Dynamic ARP Inspection,"
-                  + " validate src-mac), or set HERALD_ANNOUNCING_STAND_IN to false"));
+              Fix.text(
+                      "configure the switches not to compare ARP with the frame's source (Dynamic ARP Inspection, validate src-mac), or ")
+                  .then(Fix.setting("HERALD_ANNOUNCING_STAND_IN", "false"))));
     }
   }
 

@@ -68,7 +68,7 @@ class KernelChecksTest {
     assertThat(problems(ON_BOTH))
         .extracting(WireProblem::kind)
         .containsExactly(WireProblem.Kind.KERNEL_ANSWERS);
-    assertThat(problems(ON_BOTH).get(0).fix()).contains("strictARP: true");
+    assertThat(problems(ON_BOTH).get(0).fix().toString()).contains("strictARP: true");
     set("all", "arp_ignore", 1);
     assertThat(problems(ON_BOTH)).isEmpty();
   }
@@ -82,7 +82,7 @@ class KernelChecksTest {
         .satisfies(
             problem -> {
               assertThat(problem.subject()).isEqualTo("eth1");
-              assertThat(problem.fix()).contains("net.ipv4.conf.eth1.rp_filter to 2");
+              assertThat(problem.fix().toString()).contains("net.ipv4.conf.eth1.rp_filter to 2");
             });
     assertThat(problems(ON_BOTH.subList(0, 1))).isEmpty();
     set("eth1", "rp_filter", 2);
@@ -113,7 +113,8 @@ class KernelChecksTest {
 
     assertThat(checks.problems(List.of(ETH0, link("bond0.20", "fe80::1/64")), announced))
         .hasSize(drops ? 1 : 0)
-        .allMatch(problem -> problem.fix().contains("net/ipv4/conf/bond0.20/rp_filter to 0"));
+        .allMatch(
+            problem -> problem.fix().toString().contains("net/ipv4/conf/bond0.20/rp_filter to 0"));
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.herald.commands.explain;
 
 import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.commands.report.FixAdvice;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.Service;
@@ -20,13 +22,26 @@ import java.util.stream.Collectors;
  * why.
  *
  * @param cause a code for scripts, such as "Announced" or "NoAllocator"
- * @param fix what the user should do; may be empty
+ * @param remedy what the user should do; its text may be empty
  */
-public record Diagnosis(String cause, String message, String fix) {
+public record Diagnosis(String cause, String message, Fix remedy) {
 
   public static final String ANNOUNCED = "Announced";
 
   private static final String UNKNOWN = "Unknown";
+
+  /** Creates a diagnosis whose fix is the same for every installation. */
+  public Diagnosis(String cause, String message, String fix) {
+    this(cause, message, Fix.text(fix));
+  }
+
+  public String fix() {
+    return remedy.toString();
+  }
+
+  Diagnosis wordedBy(FixAdvice advice) {
+    return new Diagnosis(cause, message, advice.wordWithPlace(remedy));
+  }
 
   /**
    * Returns whether the Service's state could not be determined, because a speaker cannot be
@@ -42,7 +57,7 @@ public record Diagnosis(String cause, String message, String fix) {
 
   /** Returns the message and the fix in one line. */
   public String line() {
-    return fix.isEmpty() ? message : message + "; " + fix;
+    return fix().isEmpty() ? message : message + "; " + fix();
   }
 
   public static Diagnosis of(Service service, ServiceAnswer decision, Speakers speakers) {
@@ -117,11 +132,10 @@ public record Diagnosis(String cause, String message, String fix) {
                 service.key(),
                 own,
                 served.map(text -> "\"" + text + "\"").orElse("Services without one")),
-        "delete it and create it with the right class, since that field is immutable, or set"
-            + " herald.services.load-balancer-class; to have Herald announce an address of its pools"
-            + " that another controller assigns, add the annotation "
-            + ServiceAnnotation.ANNOUNCE_FOREIGN.key()
-            + ": \"true\"");
+        Fix.text(
+                "to have Herald announce an address of its pools that another controller assigns, add the annotation %s: \"true\"; otherwise delete it and create it with the right class, since that field is immutable, or "
+                    .formatted(ServiceAnnotation.ANNOUNCE_FOREIGN.key()))
+            .then(Fix.edit("set herald.services.load-balancer-class")));
   }
 
   static Diagnosis unknown(Service service, String why, SpeakerView example) {
@@ -189,9 +203,10 @@ public record Diagnosis(String cause, String message, String fix) {
             + consequence
             + refusal.map(found -> "; " + found.message()).orElse(""),
         refusal
-            .map(Problem::fix)
+            .map(Problem::remedy)
             .orElse(
-                "if that lasts longer than 20 s, check in the speakers' logs whether they can write to the API server"));
+                Fix.text(
+                    "if that lasts longer than 20 s, check in the speakers' logs whether they can write to the API server")));
   }
 
   private static Diagnosis unassigned(
@@ -204,7 +219,7 @@ public record Diagnosis(String cause, String message, String fix) {
       return because(about, decision.unassigned());
     }
     if (refusal.isPresent()) {
-      return new Diagnosis("Pending", about + refusal.get().message(), refusal.get().fix());
+      return new Diagnosis("Pending", about + refusal.get().message(), refusal.get().remedy());
     }
     Optional<Diagnosis> unknown = unknownAllocator(service, speakers);
     if (unknown.isPresent()) {
@@ -226,6 +241,6 @@ public record Diagnosis(String cause, String message, String fix) {
   }
 
   static Diagnosis because(String about, ServiceAnswer.Reason reason) {
-    return new Diagnosis(reason.cause(), about + reason.message(), reason.fix());
+    return new Diagnosis(reason.cause(), about + reason.message(), reason.remedy());
   }
 }

@@ -10,6 +10,7 @@ import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.ApiRecordsOutput;
 import io.herald.commands.report.DynamicPoolRows;
+import io.herald.commands.report.FixAdvice;
 import io.herald.commands.report.NodeRulesNotes;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.ReturnPaths;
@@ -21,6 +22,7 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Candidate;
+import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
@@ -132,6 +134,12 @@ public final class ExplainCommand extends ClusterSubcommand {
             ? TestedAddresses.run(found, object, client, speakers)
             : TestedAddresses.NONE;
     Diagnosis diagnosis = tests.failure().orElse(announcement);
+    List<Problem> problems = decision.problems();
+    if (!diagnosis.remedy().isText() || !problems.isEmpty()) {
+      FixAdvice advice = FixAdvice.read(client);
+      diagnosis = diagnosis.wordedBy(advice);
+      problems = problems.stream().map(advice::adapt).toList();
+    }
     List<Map<String, Object>> addresses = new ArrayList<>();
     for (IpAddress address : found.ingress()) {
       addresses.add(address(address, found, client, speakers));
@@ -169,7 +177,7 @@ public final class ExplainCommand extends ClusterSubcommand {
     if (output.isTable()) {
       printLine(diagnosis.line());
       tests.sentences().forEach(this::printLine);
-      ProblemOutput.print(out(), decision.problems());
+      ProblemOutput.print(out(), problems);
       hints.forEach(this::printLine);
       found
           .failure(ServiceCondition.SPREAD)
@@ -201,7 +209,7 @@ public final class ExplainCommand extends ClusterSubcommand {
                   "fix",
                   diagnosis.fix(),
                   "problems",
-                  decision.problems().stream().map(ProblemOutput::row).toList(),
+                  problems.stream().map(ProblemOutput::row).toList(),
                   "tests",
                   tests.rows(),
                   "hints",

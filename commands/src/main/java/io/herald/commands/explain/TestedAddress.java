@@ -2,6 +2,7 @@ package io.herald.commands.explain;
 
 import io.herald.commands.cli.Output;
 import io.herald.model.net.IpAddress;
+import io.herald.model.problem.Fix;
 import io.herald.model.snapshot.Service;
 import io.herald.model.state.ServiceTestAnswer;
 import io.herald.model.state.ServiceTestAnswer.Obstacle;
@@ -51,7 +52,10 @@ record TestedAddress(
     }
     String where = " at %s, which %s announces: %s".formatted(address, answer.node(), results());
     if (has(Result.SILENT)) {
-      String clients = answer.clientsFail() ? ", and its clients get no answer either" : "";
+      String clients =
+          answer.clientsFail()
+              ? ", and its clients get no answer either"
+              : ", for a test from the same subnet (Herald cannot see the clients on that node)";
       return Optional.of(
           new Diagnosis(
               "NoAnswer", service.key() + " does not answer" + where + clients, silenceAdvice()));
@@ -74,10 +78,11 @@ record TestedAddress(
   }
 
   /** A node port that works clears the pods, because it leads to the same ones. */
-  private String silenceAdvice() {
+  private Fix silenceAdvice() {
     return nodePortAccepts()
-        ? "the pods work, so check on %s that kube-proxy has rules for %s, and that no firewall drops that address"
-            .formatted(answer.node(), address)
+        ? Fix.text(
+            "the pods work, so check on %s that kube-proxy has rules for %s, and that no firewall drops that address"
+                .formatted(answer.node(), address))
         : ServiceTestAnswer.adviceForSilence(answer.node());
   }
 

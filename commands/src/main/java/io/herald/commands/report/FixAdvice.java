@@ -57,15 +57,19 @@ public record FixAdvice(
   /** Returns the problem with its fix worded, followed by the place in which to make a change. */
   public Problem adapt(Problem problem) {
     Fix fix = problem.remedy();
-    boolean edits =
-        (problem.is(ProblemCode.INVALID_SETTING) && !problem.fix().isEmpty())
-            || fix.parts().stream().map(Fix.Part::kind).anyMatch(EDITS::contains);
+    boolean isSetting = problem.is(ProblemCode.INVALID_SETTING) && !problem.fix().isEmpty();
     return new Problem(
         problem.code(),
         problem.severity(),
         problem.subject(),
         problem.message(),
-        word(fix) + tool.filter(unused -> edits).map(this::place).orElse(""));
+        wordWithPlace(isSetting ? fix.then(Fix.edit("")) : fix));
+  }
+
+  /** Returns the text of a fix, followed by the place in which to make a change. */
+  public String wordWithPlace(Fix fix) {
+    boolean edits = fix.parts().stream().map(Fix.Part::kind).anyMatch(EDITS::contains);
+    return word(fix) + tool.filter(unused -> edits).map(this::place).orElse("");
   }
 
   /** Returns the text of a fix. It covers all ways of installation if the way is unknown. */

@@ -4,6 +4,7 @@ import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
+import io.herald.commands.report.FixAdvice;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -35,7 +36,8 @@ public final class UiCommand extends ClusterSubcommand {
 
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
-    try (PageServer server = PageServer.open(port, client::page)) {
+    try (PageServer server =
+        PageServer.open(port, new AdvisedPages(client::page, FixAdvice.read(client)))) {
       server.load();
       printLine(server.url() + " shows the cluster. Press Ctrl-C to stop.");
       new CountDownLatch(1).await();

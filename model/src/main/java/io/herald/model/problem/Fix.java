@@ -116,7 +116,18 @@ public record Fix(List<Part> parts) {
     return of(Kind.RESTART, namespace, daemonSet);
   }
 
-  boolean isText() {
+  /** Restores a fix from JSON. It is only the text if this release cannot word all its parts. */
+  public static Fix read(String text, List<Part> parts) {
+    return !parts.isEmpty() && parts.stream().allMatch(Part::isKnown) ? new Fix(parts) : text(text);
+  }
+
+  /** Returns the parts to send beside the text, which are none if the advice is only text. */
+  public List<Part> partsForJson() {
+    return isText() ? List.of() : parts;
+  }
+
+  /** Returns whether the advice is the same for every installation. */
+  public boolean isText() {
     return parts.stream().allMatch(part -> part.kind() == Kind.TEXT);
   }
 

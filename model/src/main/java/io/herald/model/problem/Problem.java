@@ -68,7 +68,7 @@ public record Problem(
   }
 
   public Problem(String code, Severity severity, String subject, String message, Fix fix) {
-    this(code, severity, subject, message, fix.toString(), fix.isText() ? List.of() : fix.parts());
+    this(code, severity, subject, message, fix.toString(), fix.partsForJson());
   }
 
   public static Problem error(ProblemCode code, String subject, String message, Fix fix) {
@@ -101,9 +101,7 @@ public record Problem(
 
   /** Returns the fix as a value. It is only the text if this release cannot word all its parts. */
   public Fix remedy() {
-    return !fixParts.isEmpty() && fixParts.stream().allMatch(Fix.Part::isKnown)
-        ? new Fix(fixParts)
-        : Fix.text(fix);
+    return Fix.read(fix, fixParts);
   }
 
   public boolean is(ProblemCode... codes) {

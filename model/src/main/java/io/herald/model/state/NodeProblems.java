@@ -2,6 +2,7 @@ package io.herald.model.state;
 
 import io.herald.model.noderules.GatewayStatus;
 import io.herald.model.noderules.SilentPod;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport.KubeProxy;
@@ -73,7 +74,7 @@ public final class NodeProblems {
     return faults.stream()
         .map(
             fault ->
-                Problem.error(ProblemCode.INTERFACE_PROBLEM, node, fault.message(), fault.fix()))
+                Problem.error(ProblemCode.INTERFACE_PROBLEM, node, fault.message(), fault.remedy()))
         .toList();
   }
 
@@ -134,7 +135,8 @@ public final class NodeProblems {
               node,
               "its node rules do not work, so an address that moves to it loses its connections: "
                   + rings.problem(),
-              LOAD_MODULES + ", give the speakers NET_ADMIN, or turn the node rules off"));
+              Fix.text(LOAD_MODULES)
+                  .then(Fix.edit(", give the speakers NET_ADMIN, or turn the node rules off"))));
     }
     for (GatewayStatus gateway : rules.gateways()) {
       if (!gateway.problem().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.herald.model.state;
 
+import io.herald.model.problem.Fix;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.spread.Ports;
 import java.util.List;
@@ -70,8 +71,9 @@ public record ServiceTestAnswer(
   }
 
   /** Returns what to check if a Service with a ready pod is silent through a node. */
-  public static String adviceForSilence(String node) {
-    return "check that the forward chain of the firewall on %s admits clients (iptables -S FORWARD; Docker and ufw set its policy to DROP), that no NetworkPolicy rejects them, and that the pods accept connections"
-        .formatted(node);
+  public static Fix adviceForSilence(String node) {
+    return Fix.text(
+        "check that the forward chain of the firewall on %s admits clients (iptables -S FORWARD; Docker and ufw set its policy to DROP), that no NetworkPolicy rejects them, and that the pods accept connections"
+            .formatted(node));
   }
 }

@@ -3,6 +3,7 @@ package io.herald.model.state;
 import io.herald.model.json.Records;
 import io.herald.model.noderules.GatewayStatus;
 import io.herald.model.noderules.SilentPod;
+import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +149,16 @@ public record StateDocument(
   public record DeadNode(
       String node, String at, String by, long podsWithdrawn, long podsLeft, String message) {}
 
-  public record WireFault(String kind, String subject, String message, String fix) {}
+  public record WireFault(
+      String kind, String subject, String message, String fix, List<Fix.Part> fixParts) {
+    public WireFault(String kind, String subject, String message, Fix fix) {
+      this(kind, subject, message, fix.toString(), fix.partsForJson());
+    }
+
+    public Fix remedy() {
+      return Fix.read(fix, fixParts);
+    }
+  }
 
   /** The interface that has this node's default route for an IP family. */
   public record DefaultRoute(String family, String link) {}
