@@ -4,7 +4,6 @@ import io.herald.model.plan.Plan;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.owners.MoveEffects.Effect;
 import io.herald.placement.owners.MoveEffects.Kind;
@@ -52,14 +51,12 @@ final class MoveGate {
 
   private final Map<String, SpeakerReport> reachable = new HashMap<>();
   private final Set<String> speakers;
-  private final ClusterSnapshot snapshot;
   private final Plan previous;
   private final Set<ServiceKey> withoutClients;
   private final Map<String, MoveEffects.Side> sides = new HashMap<>();
 
   MoveGate(PlacementInput input) {
     speakers = input.speakers().stream().map(SpeakerReport::node).collect(Collectors.toSet());
-    snapshot = input.snapshot();
     previous = input.previous();
     withoutClients = input.pods().starting();
     input.speakers().stream()
