@@ -125,7 +125,6 @@ final class StatusRegistration {
   private void prematureTakeovers() {
     var premature =
         new PrematureTakeovers(
-            node,
             components.clusterState,
             settings.liveness().takeover(),
             (formerOwner, family) ->

@@ -42,7 +42,6 @@ public final class PrematureTakeovers implements AnnouncerListener {
 
   private record Takeover(IpAddress address, long at) {}
 
-  private final String self;
   private final ClusterState cluster;
   private final boolean takesOverEarly;
   private final BiPredicate<String, IpFamily> keepsConnections;
@@ -62,14 +61,12 @@ public final class PrematureTakeovers implements AnnouncerListener {
    * @param warn publishes a Kubernetes event with the given message
    */
   public PrematureTakeovers(
-      String self,
       ClusterState cluster,
       TakeoverTiming timing,
       BiPredicate<String, IpFamily> keepsConnections,
       Consumer<String> warn,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.self = self;
     this.cluster = cluster;
     takesOverEarly =
         timing.proof().isZero() && timing.delay().compareTo(TakeoverTiming.DEFAULT_PROOF) < 0;

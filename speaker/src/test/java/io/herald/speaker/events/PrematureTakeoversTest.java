@@ -31,8 +31,7 @@ class PrematureTakeoversTest {
     List<String> events = new ArrayList<>();
     var timing = new TakeoverTiming(Duration.ofSeconds(delay), Duration.ofSeconds(proof));
     var takeovers =
-        new PrematureTakeovers(
-            "b", cluster, timing, (node, family) -> survive, events::add, () -> 0);
+        new PrematureTakeovers(cluster, timing, (node, family) -> survive, events::add, () -> 0);
 
     takeovers.tookOver(address.address());
     takeovers.nodeReturned("a");
