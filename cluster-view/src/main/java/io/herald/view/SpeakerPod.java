@@ -1,6 +1,7 @@
 package io.herald.view;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
@@ -103,48 +104,53 @@ public record SpeakerPod(
     return new SpeakerPod("", node, node, MANAGEMENT_PORT, false, NO_POD, "", false);
   }
 
-  public static SpeakerPod of(Tree pod) {
-    Tree status = pod.at("status");
-    Tree container = named(pod.at("spec").objects("containers").stream(), CONTAINER);
-    Tree running = named(status.objects("containerStatuses").stream(), CONTAINER);
-    long port = named(container.objects("ports").stream(), "management").number("containerPort");
+  public static SpeakerPod of(JsonObject pod) {
+    JsonObject status = Json.child(pod, "status");
+    JsonObject container = named(Json.objects(pod, "spec", "containers").stream(), CONTAINER);
+    JsonObject running = named(Json.objects(status, "containerStatuses").stream(), CONTAINER);
+    long port =
+        Json.number(
+            named(Json.objects(container, "ports").stream(), "management"), "containerPort");
     boolean ready =
-        status.objects("conditions").stream()
-            .anyMatch(c -> c.text("type").equals("Ready") && c.text("status").equals("True"));
-    Instant created = time(pod.at("metadata"), "creationTimestamp");
+        Json.objects(status, "conditions").stream()
+            .anyMatch(
+                c -> Json.text(c, "type").equals("Ready") && Json.text(c, "status").equals("True"));
+    Instant created = time(Json.child(pod, "metadata"), "creationTimestamp");
     boolean outOfMemory =
-        Stream.of(running.at("state", "terminated"), running.at("lastState", "terminated"))
+        Stream.of(
+                Json.child(running, "state", "terminated"),
+                Json.child(running, "lastState", "terminated"))
             .anyMatch(
                 end ->
-                    end.text("reason").equals("OOMKilled")
+                    Json.text(end, "reason").equals("OOMKilled")
                         && isWithin(time(end, "finishedAt"), CRASH_RETENTION));
     return new SpeakerPod(
-        pod.at("metadata").text("namespace"),
-        pod.at("metadata").text("name"),
-        pod.at("spec").text("nodeName"),
+        Json.text(pod, "metadata", "namespace"),
+        Json.text(pod, "metadata", "name"),
+        Json.text(pod, "spec", "nodeName"),
         port == 0 ? MANAGEMENT_PORT : port,
         ready,
-        running.at("state").has("running") ? "" : notRunningReason(status, running),
-        container.text("image"),
-        isWithin(time(pod.at("metadata"), "deletionTimestamp"), START_TIME)
+        Json.has(running, "state", "running") ? "" : notRunningReason(status, running),
+        Json.text(container, "image"),
+        isWithin(time(Json.child(pod, "metadata"), "deletionTimestamp"), START_TIME)
             || (!ready
-                && running.number("restartCount") == 0
+                && Json.number(running, "restartCount") == 0
                 && !outOfMemory
                 && isWithin(created, START_TIME)),
         new History(
             created,
             outOfMemory,
-            container.at("resources", "limits").text("memory"),
-            running.at("state").has("running") && running.text("ready").equals("false"),
-            running.number("restartCount")));
+            Json.text(container, "resources", "limits", "memory"),
+            Json.has(running, "state", "running") && Json.text(running, "ready").equals("false"),
+            Json.number(running, "restartCount")));
   }
 
   /**
    * Returns a timestamp field of a Kubernetes object, or {@link Instant#EPOCH} if the field is
    * missing.
    */
-  public static Instant time(Tree object, String field) {
-    String time = object.text(field);
+  public static Instant time(JsonObject object, String field) {
+    String time = Json.text(object, field);
     return time.isEmpty() ? Instant.EPOCH : Instant.parse(time);
   }
 
@@ -169,19 +175,19 @@ public record SpeakerPod(
     return isWithin(history.created(), age);
   }
 
-  private static Tree named(Stream<Tree> objects, String name) {
+  private static JsonObject named(Stream<JsonObject> objects, String name) {
     return objects
-        .filter(object -> object.text("name").equals(name))
+        .filter(object -> Json.text(object, "name").equals(name))
         .findFirst()
-        .orElse(Tree.EMPTY);
+        .orElse(new JsonObject());
   }
 
-  private static String notRunningReason(Tree status, Tree container) {
+  private static String notRunningReason(JsonObject status, JsonObject container) {
     return Stream.of(
-            container.at("state", "waiting").text("reason"),
-            container.at("state", "terminated").text("reason"),
-            status.text("reason"),
-            status.text("phase"))
+            Json.text(container, "state", "waiting", "reason"),
+            Json.text(container, "state", "terminated", "reason"),
+            Json.text(status, "reason"),
+            Json.text(status, "phase"))
         .filter(text -> !text.isEmpty())
         .findFirst()
         .orElse("not started");

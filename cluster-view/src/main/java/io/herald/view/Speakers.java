@@ -1,6 +1,7 @@
 package io.herald.view;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
@@ -85,17 +86,17 @@ public final class Speakers {
   }
 
   /** Returns a copy that also has the Ready condition of each of these Node objects. */
-  public Speakers withNodes(List<Tree> nodes) {
+  public Speakers withNodes(List<JsonObject> nodes) {
     Map<String, String> readiness = new TreeMap<>();
-    nodes.forEach(node -> readiness.put(node.at("metadata").text("name"), readiness(node)));
+    nodes.forEach(node -> readiness.put(Json.text(node, "metadata", "name"), readiness(node)));
     return new Speakers(all, readiness);
   }
 
   /** Returns the status of a Node's Ready condition, or an empty string if it has none. */
-  public static String readiness(Tree node) {
-    return node.at("status").objects("conditions").stream()
-        .filter(condition -> condition.text("type").equals("Ready"))
-        .map(condition -> condition.text("status"))
+  public static String readiness(JsonObject node) {
+    return Json.objects(node, "status", "conditions").stream()
+        .filter(condition -> Json.text(condition, "type").equals("Ready"))
+        .map(condition -> Json.text(condition, "status"))
         .findFirst()
         .orElse("");
   }

@@ -2,7 +2,7 @@ package io.herald.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
@@ -22,7 +22,7 @@ class DuplicateMacsTest {
           {"name": "eth0", "mac": "02:00:00:00:00:01", "subnets": ["%2$s", "fe80::1/64"]}]}
         """
             .formatted(node, subnet);
-    return Records.read(Tree.parse(json).fields(), ReportEntry.class).toReport().orElseThrow();
+    return Records.read(Json.parse(json), ReportEntry.class).toReport().orElseThrow();
   }
 
   private static Plan plan(String address, String interfaces) {
@@ -32,7 +32,7 @@ class DuplicateMacsTest {
           "candidates": [{"node": "n1", "interfaces": "%s"}]}]}
         """
             .formatted(address, interfaces);
-    return Records.read(Tree.parse(json).fields(), PlanEntry.class).toPlan();
+    return Records.read(Json.parse(json), PlanEntry.class).toPlan();
   }
 
   @ParameterizedTest

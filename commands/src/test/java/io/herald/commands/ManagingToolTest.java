@@ -3,10 +3,10 @@ package io.herald.commands;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.FakeCluster.Answer;
 import io.herald.commands.client.ManagingTool;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -106,7 +106,7 @@ class ManagingToolTest {
               .formatted(select(marks, ANNOTATIONS), select(marks, LABELS)));
       Path file = Path.of(cluster.option(folder).replace("--kubeconfig=", ""));
       try (ClusterAccess access = ClusterAccess.open(Kubeconfig.at(file))) {
-        Tree daemonSet = Tree.of(cluster.get("daemonsets/speaker"));
+        JsonObject daemonSet = cluster.get("daemonsets/speaker");
         return forAdvice
             ? ManagingTool.forAdvice(access, daemonSet)
             : ManagingTool.of(access, daemonSet);

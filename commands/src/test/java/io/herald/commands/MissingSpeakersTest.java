@@ -2,8 +2,9 @@ package io.herald.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.FakeCluster.Answer;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -127,17 +128,22 @@ class MissingSpeakersTest {
         .doesNotContain("0 addresses", "no address", "not announced", "ERROR", "no speaker alloc");
 
     assertThat(herald(command + " -o json")).as(out).isEqualTo(2);
-    Tree recorded = Tree.parse(out).at("recorded");
-    assertThat(recorded.objects("leases")).map(one -> one.text("holder")).containsExactly("n1");
-    assertThat(recorded.objects("announcements")).map(one -> one.text("node")).contains("n1");
+    JsonObject recorded = Json.child(Json.parse(out), "recorded");
+    assertThat(Json.objects(recorded, "leases"))
+        .map(one -> Json.text(one, "holder"))
+        .containsExactly("n1");
+    assertThat(Json.objects(recorded, "announcements"))
+        .map(one -> Json.text(one, "node"))
+        .contains("n1");
   }
 
   @Test
   void noSpeakerIsReached_statusAsJson_countsNoAddresses() throws IOException {
     herald("status -o json");
-    assertThat(Tree.parse(out).has("addresses")).as(out).isFalse();
-    assertThat(Tree.parse(out).objects("nodes"))
-        .allMatch(node -> node.text("speaker").equals("unknown") && !node.has("addresses"));
+    assertThat(Json.has(Json.parse(out), "addresses")).as(out).isFalse();
+    assertThat(Json.objects(Json.parse(out), "nodes"))
+        .allMatch(
+            node -> Json.text(node, "speaker").equals("unknown") && !Json.has(node, "addresses"));
   }
 
   /** A speaker before version 0.7.0 reports no runtime. */
@@ -154,8 +160,8 @@ class MissingSpeakersTest {
     herald("status");
     assertThat(out).contains(row);
     herald("status -o json");
-    assertThat(Tree.parse(out).objects("nodes"))
-        .map(node -> node.text("runtime"))
+    assertThat(Json.objects(Json.parse(out), "nodes"))
+        .map(node -> Json.text(node, "runtime"))
         .containsExactly("", runtime);
   }
 
@@ -231,10 +237,11 @@ class MissingSpeakersTest {
 
   private void assertN1IsDown() throws IOException {
     assertThat(herald("status -o json")).as(out).isEqualTo(1);
-    assertThat(Tree.parse(out).objects("nodes").get(0).text("speaker")).isEqualTo("down");
-    assertThat(Tree.parse(out).objects("nodes").get(0).number("problems")).isEqualTo(1);
-    assertThat(Tree.parse(out).objects("problems"))
-        .map(one -> one.text("problem"))
+    assertThat(Json.text(Json.objects(Json.parse(out), "nodes").get(0), "speaker"))
+        .isEqualTo("down");
+    assertThat(Json.number(Json.objects(Json.parse(out), "nodes").get(0), "problems")).isEqualTo(1);
+    assertThat(Json.objects(Json.parse(out), "problems"))
+        .map(one -> Json.text(one, "problem"))
         .singleElement()
         .asString()
         .contains("the node is down", "power");
@@ -248,9 +255,9 @@ class MissingSpeakersTest {
     assertThat(herald("explain default/web")).as(out).isZero();
     assertThat(out).contains("n2 n1 (down)", "n1 no the node is down");
     herald("explain default/web -o json");
-    Tree address = Tree.parse(out).objects("addresses").get(0);
-    assertThat(address.texts("standbys")).containsExactly("n1");
-    assertThat(address.texts("down")).containsExactly("n1");
+    JsonObject address = Json.objects(Json.parse(out), "addresses").get(0);
+    assertThat(Json.texts(address, "standbys")).containsExactly("n1");
+    assertThat(Json.texts(address, "down")).containsExactly("n1");
   }
 
   @Test
@@ -265,7 +272,7 @@ class MissingSpeakersTest {
     n2Says(ALLOCATES, PLAN.formatted("n1", "n2"), MISSES_N1, "\"standsInFor\": [\"n1\"]");
 
     assertThat(herald("status -o json")).as(out).isEqualTo(1);
-    assertThat(Tree.parse(out).objects("problems")).hasSize(1);
+    assertThat(Json.objects(Json.parse(out), "problems")).hasSize(1);
     assertThat(herald("doctor")).as(out).isEqualTo(1);
     assertThat(out).containsOnlyOnce("ERROR").doesNotContain("is down");
   }

@@ -2,8 +2,9 @@ package io.herald.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.FakeCluster.Answer;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -258,12 +259,12 @@ class NodeChecksTest {
     says("n2", ALLOCATES, N1_FAILS);
 
     assertThat(herald("status", "-o", "json")).as(out).isEqualTo(1);
-    Tree status = Tree.parse(out);
-    assertThat(status.objects("failedNodes"))
-        .isEqualTo(Tree.parse("{" + N1_FAILS + "}").objects("failedNodes"));
-    assertThat(status.objects("nodes"))
-        .map(node -> node.number("problems"))
-        .containsExactly(1L, 0L);
+    JsonObject status = Json.parse(out);
+    assertThat(Json.objects(status, "failedNodes"))
+        .isEqualTo(Json.objects(Json.parse("{" + N1_FAILS + "}"), "failedNodes"));
+    assertThat(Json.objects(status, "nodes"))
+        .map(node -> Json.number(node, "problems"))
+        .containsExactly(1, 0);
   }
 
   @Test
@@ -335,7 +336,8 @@ class NodeChecksTest {
     assertThat(herald("explain", "default/web")).as(out).isEqualTo(status);
     assertThat(out).containsPattern("^default/web " + start);
     assertThat(herald("explain", "default/web", "-o", "json")).isEqualTo(status);
-    assertThat(Tree.parse(out).objects("tests").get(0).text("address")).isEqualTo("192.168.1.210");
+    assertThat(Json.text(Json.objects(Json.parse(out), "tests").get(0), "address"))
+        .isEqualTo("192.168.1.210");
   }
 
   @ParameterizedTest
@@ -413,9 +415,9 @@ class NodeChecksTest {
     says("n2", ALLOCATES, PLAN.formatted("n1"), N1_FAILS);
 
     assertThat(herald("explain", "default/web", "-o", "json")).as(out).isEqualTo(1);
-    assertThat(Tree.parse(out).text("cause")).isEqualTo("NodeCheckFailed");
-    assertThat(Tree.parse(out).text("message")).endsWith("n1: it fails the forwarding check");
-    assertThat(Tree.parse(out).text("fix")).isEqualTo("check kube-proxy");
+    assertThat(Json.text(Json.parse(out), "cause")).isEqualTo("NodeCheckFailed");
+    assertThat(Json.text(Json.parse(out), "message")).endsWith("n1: it fails the forwarding check");
+    assertThat(Json.text(Json.parse(out), "fix")).isEqualTo("check kube-proxy");
   }
 
   @Test

@@ -5,11 +5,11 @@ import io.herald.allocator.explain.ServiceExplainer;
 import io.herald.commands.explain.Diagnosis;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.PreviewSettings;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.documents.DocumentException;
 import io.herald.kubernetes.documents.DocumentReader;
 import io.herald.kubernetes.documents.Documents;
 import io.herald.kubernetes.documents.SnapshotReader;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
@@ -115,7 +115,7 @@ public final class Scene {
 
   /** Returns a speaker that has responded with this JSON text as its {@code /state}. */
   public static SpeakerView answered(SpeakerPod pod, String state) {
-    return SpeakerView.answered(pod, StateDocument.read(Tree.parse(state).fields()));
+    return SpeakerView.answered(pod, StateDocument.read(Json.parse(state)));
   }
 
   public static SpeakerPod pod(String node, String finding) {
@@ -171,6 +171,6 @@ public final class Scene {
   public ServiceAnswer answer() {
     ServiceAnswer answer =
         ServiceExplainer.explain(cluster().pass(), new ServiceKey("default", "web")).orElseThrow();
-    return Records.read(Tree.parse(Records.write(answer).toString()).fields(), ServiceAnswer.class);
+    return Records.read(Json.parse(Records.write(answer).toString()), ServiceAnswer.class);
   }
 }

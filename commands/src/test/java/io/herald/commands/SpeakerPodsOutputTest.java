@@ -2,8 +2,9 @@ package io.herald.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.FakeCluster.Answer;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -251,8 +252,8 @@ class SpeakerPodsOutputTest {
                 herald("status --strict"),
                 herald("status -o json")))
         .containsExactly(doctor, 1, 1, status);
-    Tree problem = Tree.parse(out).objects("problems").get(0);
-    assertThat(List.of(problem.text("level"), problem.text("severity")))
+    JsonObject problem = Json.objects(Json.parse(out), "problems").get(0);
+    assertThat(List.of(Json.text(problem, "level"), Json.text(problem, "severity")))
         .containsExactly(level, severity);
   }
 

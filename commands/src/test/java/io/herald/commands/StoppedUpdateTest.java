@@ -3,7 +3,7 @@ package io.herald.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.FakeCluster.Answer;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -234,10 +234,11 @@ class StoppedUpdateTest {
     Commands commands = new Commands(folder);
     commands.herald("doctor", "-o", "json", cluster.option(folder));
 
-    assertThat(Tree.parse(commands.out()).objects("problems"))
-        .filteredOn(problem -> problem.text("code").equals("InvalidSetting"))
+    assertThat(Json.objects(Json.parse(commands.out()), "problems"))
+        .filteredOn(problem -> Json.text(problem, "code").equals("InvalidSetting"))
         .isNotEmpty()
-        .allSatisfy(problem -> assertThat(problem.text("fix")).contains("Helm values in Git"));
+        .allSatisfy(
+            problem -> assertThat(Json.text(problem, "fix")).contains("Helm values in Git"));
   }
 
   private void manage(String annotations, String labels) throws IOException {

@@ -120,7 +120,7 @@ public final class LegacyConverter {
       String version = String.valueOf(resource.get("apiVersion"));
       String kind = String.valueOf(resource.get("kind"));
       JsonObject tree = (JsonObject) Records.write(resource);
-      String name = Json.text(Json.child(tree, "metadata"), "name");
+      String name = Json.text(tree, "metadata", "name");
       sources.add(
           new ResourceSource(
               new ObjectRef(version, kind, namespace, name, ""),

@@ -7,7 +7,6 @@ import com.google.gson.JsonParseException;
 import io.herald.configuration.ResourceKind;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings;
@@ -96,7 +95,7 @@ public final class AllocatorAccess {
             "system:serviceaccounts:" + namespace);
     List<String> denied = new ArrayList<>();
     for (Permission needed : permissions(KubernetesSettings.of(namespace, account))) {
-      Tree answer =
+      JsonObject answer =
           cluster.create(
               "/apis/authorization.k8s.io/v1/subjectaccessreviews",
               Map.of(
@@ -107,7 +106,7 @@ public final class AllocatorAccess {
                   "spec",
                   Map.of(
                       "user", user, "groups", groups, "resourceAttributes", needed.attributes())));
-      if (isDenied(answer.json())) {
+      if (isDenied(answer)) {
         denied.add(needed.title());
       }
     }
@@ -115,7 +114,7 @@ public final class AllocatorAccess {
   }
 
   static boolean isDenied(JsonObject review) {
-    return Json.text(Json.child(review, "status"), "allowed").equals("false");
+    return Json.text(review, "status", "allowed").equals("false");
   }
 
   private static List<Permission> permissions(KubernetesSettings settings) {

@@ -58,7 +58,7 @@ public final class MarkingPermission {
         return Optional.of(false);
       }
       // An authorizer that has failed, such as a webhook, might have granted the permission.
-      if (!Json.text(Json.child(review, "status"), "evaluationError").isEmpty()) {
+      if (!Json.text(review, "status", "evaluationError").isEmpty()) {
         return Optional.empty();
       }
       return Optional.of(true);

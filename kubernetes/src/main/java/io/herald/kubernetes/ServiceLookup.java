@@ -54,7 +54,7 @@ public final class ServiceLookup {
 
   static TestedService parse(JsonObject object) {
     Map<Integer, Integer> nodePorts = new HashMap<>();
-    for (JsonObject port : Json.objects(Json.child(object, "spec"), "ports")) {
+    for (JsonObject port : Json.objects(object, "spec", "ports")) {
       String protocol = Json.text(port, "protocol");
       if (protocol.isEmpty() || protocol.equals(Ports.TCP)) {
         nodePorts.put(Json.number(port, "port"), Json.number(port, "nodePort"));

@@ -1,9 +1,10 @@
 package io.herald.commands.addresses;
 
+import com.google.gson.JsonObject;
 import io.herald.allocator.explain.AddressesAnswer;
 import io.herald.allocator.explain.AddressesAnswer.Entry;
 import io.herald.commands.cli.Output;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ import java.util.Set;
 record AddressRows(
     Map<String, Set<String>> announcers,
     Set<String> unreachable,
-    Map<String, Tree> connections,
+    Map<String, JsonObject> connections,
     boolean allCount,
     Map<Announcement, String> announced) {
 
@@ -126,7 +127,7 @@ record AddressRows(
             && (entry.spread() ? allCount : connections.keySet().containsAll(nodes));
     return counted
         ? Optional.of(
-            connections.values().stream().mapToLong(all -> all.number(entry.address())).sum())
+            connections.values().stream().mapToLong(all -> Json.number(all, entry.address())).sum())
         : Optional.empty();
   }
 }

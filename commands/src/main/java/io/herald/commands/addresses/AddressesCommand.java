@@ -1,5 +1,6 @@
 package io.herald.commands.addresses;
 
+import com.google.gson.JsonObject;
 import io.herald.allocator.explain.AddressesAnswer;
 import io.herald.allocator.explain.AddressesAnswer.Entry;
 import io.herald.commands.addresses.AddressRows.Announcement;
@@ -10,7 +11,6 @@ import io.herald.commands.client.AllocatorClient;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.view.SpeakerStatuses;
 import io.herald.view.SpeakerView;
@@ -77,7 +77,7 @@ public final class AddressesCommand extends ClusterSubcommand {
             .filter(view -> statuses.status(view) == SpeakerStatuses.Status.UNKNOWN)
             .map(SpeakerView::node)
             .collect(Collectors.toSet());
-    Map<String, Tree> connections = client.connectionsByAddress(speakers);
+    Map<String, JsonObject> connections = client.connectionsByAddress(speakers);
     print(
         answer,
         reported.isEmpty(),
@@ -144,7 +144,7 @@ public final class AddressesCommand extends ClusterSubcommand {
                     Json.text(status, "serviceNamespace") + "/" + Json.text(status, "serviceName");
                 times.put(
                     new Announcement(service, Json.text(status, "node")),
-                    Json.text(Json.child(object, "metadata"), "creationTimestamp"));
+                    Json.text(object, "metadata", "creationTimestamp"));
               });
       return times;
     } catch (AccessException e) {

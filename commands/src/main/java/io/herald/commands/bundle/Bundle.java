@@ -1,11 +1,12 @@
 package io.herald.commands.bundle;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ScrapedMetrics;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.documents.TreeWriter;
+import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import io.herald.view.SpeakerView;
 import io.herald.view.Speakers;
@@ -57,7 +58,7 @@ public final class Bundle {
       throws IOException {
     Bundle bundle = new Bundle(client);
     progress.accept("reading the speakers' state");
-    Map<SpeakerPod, Tree> states = new ConcurrentHashMap<>();
+    Map<SpeakerPod, JsonObject> states = new ConcurrentHashMap<>();
     // Continue even if the user may not query the speakers, because the logs and the Kubernetes
     // objects are still useful.
     Speakers speakers = client.speakersEvenIfForbidden(states::put);
@@ -71,16 +72,16 @@ public final class Bundle {
     return bundle.files;
   }
 
-  private void speakers(Speakers speakers, Map<SpeakerPod, Tree> states) throws IOException {
+  private void speakers(Speakers speakers, Map<SpeakerPod, JsonObject> states) throws IOException {
     Map<String, ScrapedMetrics> metrics = client.metrics(speakers);
-    Map<String, Tree> members = client.members(speakers);
+    Map<String, JsonObject> members = client.members(speakers);
     for (SpeakerView view : speakers.all()) {
       String folder = folder(view.pod());
       if (!view.answers()) {
         files.put(folder + "silent.txt", redaction.text(view.error()) + "\n");
         continue;
       }
-      Tree state = states.getOrDefault(view.pod(), Tree.EMPTY);
+      JsonObject state = states.getOrDefault(view.pod(), new JsonObject());
       add(folder + "state.json", TreeWriter.json(redaction.state(state)));
       if (members.get(view.node()) != null) {
         add(folder + "members.json", TreeWriter.json(redaction.state(members.get(view.node()))));
@@ -125,21 +126,21 @@ public final class Bundle {
     list("objects/bgppeers", RESOURCES + "v1beta2" + own + "bgppeers", resource -> true);
   }
 
-  private static boolean isLoadBalancer(Tree service) {
-    return service.at("spec").text("type").equals("LoadBalancer");
+  private static boolean isLoadBalancer(JsonObject service) {
+    return Json.text(service, "spec", "type").equals("LoadBalancer");
   }
 
-  private static boolean isFromHerald(Tree event) {
-    return event.at("source").text("component").startsWith("herald")
-        || event.text("reportingComponent").startsWith("herald");
+  private static boolean isFromHerald(JsonObject event) {
+    return Json.text(event, "source", "component").startsWith("herald")
+        || Json.text(event, "reportingComponent").startsWith("herald");
   }
 
   /**
    * Returns false for the ConfigMap with the cluster's CA certificate, which Kubernetes puts in
    * every namespace, and true for all others.
    */
-  private static boolean isConfiguration(Tree configMap) {
-    return !configMap.at("metadata").text("name").equals("kube-root-ca.crt");
+  private static boolean isConfiguration(JsonObject configMap) {
+    return !Json.text(configMap, "metadata", "name").equals("kube-root-ca.crt");
   }
 
   private void object(String name, String path) {
@@ -150,7 +151,7 @@ public final class Bundle {
     }
   }
 
-  private void list(String name, String path, Predicate<Tree> filter) {
+  private void list(String name, String path, Predicate<JsonObject> filter) {
     try {
       StringBuilder file = new StringBuilder();
       AtomicInteger more = new AtomicInteger();
@@ -160,7 +161,7 @@ public final class Bundle {
               path,
               Map.of(),
               json -> {
-                Tree object = Tree.of(json);
+                JsonObject object = json;
                 if (filter.test(object) && file.length() >= MAX_FILE_CHARACTERS) {
                   more.incrementAndGet();
                 } else if (filter.test(object)) {

@@ -1,6 +1,7 @@
 package io.herald.commands.bundle;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.net.IpAddress;
 import io.herald.model.redaction.SecretText;
 import java.util.ArrayList;
@@ -62,15 +63,15 @@ public final class Redaction {
         .forEach(known::add);
   }
 
-  public Map<String, Object> state(Tree state) {
-    return new RedactedCopy(Integer.MAX_VALUE).fields(state.fields(), false);
+  public Map<String, Object> state(JsonObject state) {
+    return new RedactedCopy(Integer.MAX_VALUE).fields(Json.toMap(state), false);
   }
 
-  public Map<String, Object> object(Tree object) {
+  public Map<String, Object> object(JsonObject object) {
     Map<String, Object> copy =
-        new RedactedCopy(MAX_OBJECT_CHARACTERS).fields(object.fields(), false);
-    if (object.at("metadata").text("name").equals(EXTRAS)) {
-      object.at("data").fields().values().stream()
+        new RedactedCopy(MAX_OBJECT_CHARACTERS).fields(Json.toMap(object), false);
+    if (Json.text(object, "metadata", "name").equals(EXTRAS)) {
+      Json.toMap(Json.child(object, "data")).values().stream()
           .map(text -> "%s, %d characters".formatted(LEFT_OUT, text.toString().length()))
           .forEach(length -> copy.put("data", length));
     }

@@ -2,9 +2,9 @@ package io.herald.commands.check;
 
 import io.herald.configuration.BgpExtras;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.documents.Documents;
 import io.herald.kubernetes.documents.LiveCluster;
+import io.herald.model.json.Json;
 import io.herald.model.meta.ObjectRef;
 import java.io.IOException;
 import java.util.Optional;
@@ -43,6 +43,6 @@ final class BgpExtrasDocument {
   static Optional<String> text(Documents documents, String namespace) {
     return documents
         .find(new ObjectRef("v1", "ConfigMap", namespace, BgpExtras.NAME, ""))
-        .map(found -> Tree.of(found.content()).at("data").text(BgpExtras.KEY));
+        .map(found -> Json.text(found.content(), "data", BgpExtras.KEY));
   }
 }

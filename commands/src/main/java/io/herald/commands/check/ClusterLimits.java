@@ -2,7 +2,6 @@ package io.herald.commands.check;
 
 import io.herald.commands.doctor.DoctorChecks;
 import io.herald.commands.preview.AllocatorDecisions;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.documents.Document;
 import io.herald.kubernetes.documents.Documents;
 import io.herald.model.config.ConfigurationProblem;
@@ -99,8 +98,7 @@ final class ClusterLimits {
       documents
           .find(service.ref())
           .ifPresent(
-              found ->
-                  problems.addAll(ServiceLimits.of(service, Tree.of(found.content()), snapshot)));
+              found -> problems.addAll(ServiceLimits.of(service, found.content(), snapshot)));
     }
     snapshot
         .configuration()

@@ -23,7 +23,7 @@ final class InterfacePatterns {
     for (Document document : documents.all()) {
       List<String> names =
           document.kind().equals("L2Advertisement")
-              ? Json.texts(Json.child(document.content(), "spec"), "interfaces")
+              ? Json.texts(document.content(), "spec", "interfaces")
               : List.of();
       for (int i = 0; i < names.size(); i++) {
         if (WILDCARD.matcher(names.get(i)).find()) {

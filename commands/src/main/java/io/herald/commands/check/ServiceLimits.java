@@ -1,7 +1,8 @@
 package io.herald.commands.check;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
 import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
 import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -28,11 +29,11 @@ final class ServiceLimits {
       ", so Herald cannot withdraw the Service's pods when their node dies";
 
   private final Service service;
-  private final Tree object;
+  private final JsonObject object;
   private final ClusterSnapshot snapshot;
   private final List<ConfigurationProblem> problems = new ArrayList<>();
 
-  private ServiceLimits(Service service, Tree object, ClusterSnapshot snapshot) {
+  private ServiceLimits(Service service, JsonObject object, ClusterSnapshot snapshot) {
     this.service = service;
     this.object = object;
     this.snapshot = snapshot;
@@ -44,7 +45,8 @@ final class ServiceLimits {
    * @param object the Service's complete JSON. It is needed because {@code service} was parsed
    *     without the ports and source ranges that exceed a limit.
    */
-  static List<ConfigurationProblem> of(Service service, Tree object, ClusterSnapshot snapshot) {
+  static List<ConfigurationProblem> of(
+      Service service, JsonObject object, ClusterSnapshot snapshot) {
     ServiceLimits limits = new ServiceLimits(service, object, snapshot);
     limits.ports();
     limits.sourceRanges();
@@ -71,7 +73,7 @@ final class ServiceLimits {
   }
 
   private int portCount() {
-    return object.at("spec").objects("ports").size();
+    return Json.objects(object, "spec", "ports").size();
   }
 
   private void ports() {
@@ -91,11 +93,11 @@ final class ServiceLimits {
   }
 
   private void sourceRanges() {
-    int inField = object.at("spec").texts("loadBalancerSourceRanges").size();
+    int inField = Json.texts(object, "spec", "loadBalancerSourceRanges").size();
     int ranges =
         inField > 0
             ? inField
-            : object.at("metadata", "annotations").text(RANGES).split(",", -1).length;
+            : Json.text(object, "metadata", "annotations", RANGES).split(",", -1).length;
     if (ranges > Exposure.MAX_RANGES) {
       warn(
           inField > 0 ? "spec.loadBalancerSourceRanges" : "metadata.annotations." + RANGES,
@@ -125,13 +127,13 @@ final class ServiceLimits {
   }
 
   private void withdrawal() {
-    Tree spec = object.at("spec");
-    if (spec.flag("publishNotReadyAddresses")) {
+    JsonObject spec = Json.child(object, "spec");
+    if (Json.text(spec, "publishNotReadyAddresses").equals("true")) {
       warn(
           "spec.publishNotReadyAddresses",
           "is true" + NOT_WITHDRAWN,
           "remove it, unless clients must reach pods that are not ready");
-    } else if (spec.at("selector").fields().isEmpty()
+    } else if (Json.child(spec, "selector").isEmpty()
         && !snapshot.endpointsOf(service.key()).readyPods().isEmpty()) {
       warn(
           "spec.selector",

@@ -1,5 +1,7 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
 import io.herald.allocator.explain.AddressList;
 import io.herald.allocator.explain.AddressesAnswer;
 import io.herald.allocator.explain.DecisionPass;
@@ -10,10 +12,10 @@ import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.configuration.ConfigurationReader;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.documents.LiveCluster;
 import io.herald.kubernetes.documents.SnapshotReader;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServiceKey;
@@ -136,10 +138,10 @@ public final class AllocatorClient {
       return new Reply<>(Optional.empty(), false);
     }
     try {
-      Tree answer = client.decision(allocator.get().pod(), query);
+      JsonObject answer = client.decision(allocator.get().pod(), query);
       return new Reply<>(
-          answer.has("decision")
-              ? Optional.of(Records.read(answer.at("decision").fields(), type))
+          Json.has(answer, "decision")
+              ? Optional.of(Records.read(Json.child(answer, "decision"), type))
               : Optional.empty(),
           false);
     } catch (AccessException e) {
@@ -147,7 +149,7 @@ public final class AllocatorClient {
       // and lacks this endpoint. Such a speaker also lacks the section "problems" in its state.
       return new Reply<>(
           Optional.empty(), e.isNotFound() && allocator.get().document().problems().isPresent());
-    } catch (IllegalArgumentException e) {
+    } catch (JsonParseException | IllegalArgumentException e) {
       return new Reply<>(Optional.empty(), false);
     }
   }

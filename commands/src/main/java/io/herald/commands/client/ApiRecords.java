@@ -1,8 +1,9 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,9 +44,9 @@ public record ApiRecords(
     Optional<Lease> lease = Optional.empty();
     try {
       String path = "/apis/coordination.k8s.io/v1/namespaces/%s/leases/%s";
-      Tree spec = cluster.get(path.formatted(namespace, leaseName)).at("spec");
-      String renewed = spec.text("renewTime").replaceAll("\\.\\d+Z$", "Z");
-      lease = Optional.of(new Lease(leaseName, spec.text("holderIdentity"), renewed));
+      JsonObject spec = Json.child(cluster.get(path.formatted(namespace, leaseName)), "spec");
+      String renewed = Json.text(spec, "renewTime").replaceAll("\\.\\d+Z$", "Z");
+      lease = Optional.of(new Lease(leaseName, Json.text(spec, "holderIdentity"), renewed));
     } catch (AccessException e) {
       omissions.add(e.getMessage());
     }
@@ -55,7 +56,7 @@ public record ApiRecords(
       try {
         cluster
             .list(path.formatted(namespace, kind.toLowerCase(Locale.ROOT)))
-            .forEach(object -> announcements.add(announcement(object.at("status"), kind)));
+            .forEach(object -> announcements.add(announcement(Json.child(object, "status"), kind)));
       } catch (AccessException e) {
         omissions.add(e.getMessage());
       }
@@ -65,10 +66,10 @@ public record ApiRecords(
     return new ApiRecords(lease, announcements, omissions);
   }
 
-  private static Announcement announcement(Tree status, String kind) {
+  private static Announcement announcement(JsonObject status, String kind) {
     return new Announcement(
-        status.text("serviceNamespace") + "/" + status.text("serviceName"),
-        status.text("node"),
+        Json.text(status, "serviceNamespace") + "/" + Json.text(status, "serviceName"),
+        Json.text(status, "node"),
         kind);
   }
 }

@@ -1,8 +1,9 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,11 +15,12 @@ public final class DownNodes {
 
   private DownNodes() {}
 
-  public static Set<String> among(List<Tree> nodes) {
+  public static Set<String> among(List<JsonObject> nodes) {
     return nodes.stream()
         .filter(
-            node -> node.at("status").objects("conditions").stream().noneMatch(DownNodes::isReady))
-        .map(node -> node.at("metadata").text("name"))
+            node ->
+                Json.objects(node, "status", "conditions").stream().noneMatch(DownNodes::isReady))
+        .map(node -> Json.text(node, "metadata", "name"))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -40,11 +42,11 @@ public final class DownNodes {
    * @param selector the label selector for its pods
    */
   public static UpdateWithDownNodes update(
-      HeraldClient client, Tree daemonSet, String selector, Set<String> down)
+      HeraldClient client, JsonObject daemonSet, String selector, Set<String> down)
       throws AccessException {
     String namespace = "/namespaces/" + client.namespace();
     Map<String, String> query = Map.of("labelSelector", selector);
-    List<Tree> revisions = List.of();
+    List<JsonObject> revisions = List.of();
     try {
       if (!down.isEmpty()) {
         revisions =
@@ -59,7 +61,8 @@ public final class DownNodes {
         daemonSet, client.cluster().list("/api/v1" + namespace + "/pods", query), down, revisions);
   }
 
-  private static boolean isReady(Tree condition) {
-    return condition.text("type").equals("Ready") && condition.text("status").equals("True");
+  private static boolean isReady(JsonObject condition) {
+    return Json.text(condition, "type").equals("Ready")
+        && Json.text(condition, "status").equals("True");
   }
 }

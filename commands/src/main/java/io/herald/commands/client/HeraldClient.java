@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.json.Json;
@@ -166,12 +165,12 @@ public final class HeraldClient implements AutoCloseable {
   private String namespaceOfDaemonSet() {
     return Stream.concat(Stream.of(""), DEFAULT_NAMESPACES.stream())
         .flatMap(candidate -> visibleDaemonSets(candidate).stream())
-        .map(daemonSet -> daemonSet.at("metadata").text("namespace"))
+        .map(daemonSet -> Json.text(daemonSet, "metadata", "namespace"))
         .findFirst()
         .orElse(DEFAULT_NAMESPACES.get(0));
   }
 
-  private List<Tree> visibleDaemonSets(String where) {
+  private List<JsonObject> visibleDaemonSets(String where) {
     try {
       return daemonSets(where);
     } catch (AccessException e) {
@@ -185,7 +184,7 @@ public final class HeraldClient implements AutoCloseable {
    * Lists the speakers' DaemonSets in the namespace {@code where}, or in all namespaces if it is
    * empty.
    */
-  private List<Tree> daemonSets(String where) throws AccessException {
+  private List<JsonObject> daemonSets(String where) throws AccessException {
     return cluster.list(
         "/apis/apps/v1" + (where.isEmpty() ? "" : "/namespaces/" + where) + "/daemonsets",
         Map.of("labelSelector", SpeakerPod.LABELS));
@@ -203,7 +202,7 @@ public final class HeraldClient implements AutoCloseable {
         speakers.all().isEmpty()
             || speakers.standIns().keySet().stream().anyMatch(node -> speakers.on(node).isEmpty());
     try {
-      Optional<Tree> daemonSet =
+      Optional<JsonObject> daemonSet =
           daemonSets(namespace).stream()
               .filter(found -> PodCreationFailures.mayLackPods(found, speakers))
               .findFirst();
@@ -211,7 +210,7 @@ public final class HeraldClient implements AutoCloseable {
         return Optional.empty();
       }
       missing = true;
-      List<Tree> events =
+      List<JsonObject> events =
           cluster.list(
               "/api/v1/namespaces/" + namespace + "/events",
               Map.of("fieldSelector", "involvedObject.kind=DaemonSet"));
@@ -231,24 +230,24 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   private List<SpeakerPod> pods(String path) throws AccessException {
-    List<Tree> pods = cluster.list(path, Map.of("labelSelector", SpeakerPod.LABELS));
+    List<JsonObject> pods = cluster.list(path, Map.of("labelSelector", SpeakerPod.LABELS));
     pods.forEach(client::cachePod);
     return pods.stream().map(SpeakerPod::of).toList();
   }
 
   /** Returns the speakers' DaemonSet in Herald's namespace. */
-  public Optional<Tree> daemonSet() throws AccessException {
+  public Optional<JsonObject> daemonSet() throws AccessException {
     return daemonSets(namespace).stream().findFirst();
   }
 
   /** Lists the speakers' pods with their revisions. */
   public PodList podList() throws AccessException {
-    List<Tree> pods =
+    List<JsonObject> pods =
         cluster.list(
             "/api/v1/namespaces/" + namespace + "/pods",
             Map.of("labelSelector", SpeakerPod.LABELS));
     pods.forEach(client::cachePod);
-    return new PodList(pods.stream().map(pod -> PodList.Pod.of(pod.json())).toList());
+    return new PodList(pods.stream().map(pod -> PodList.Pod.of(pod)).toList());
   }
 
   /**
@@ -343,7 +342,8 @@ public final class HeraldClient implements AutoCloseable {
    * @param onState receives each speaker's complete {@code /state}, including the fields that this
    *     release does not know. Several threads call it concurrently.
    */
-  public Speakers speakersEvenIfForbidden(BiConsumer<SpeakerPod, Tree> onState) throws IOException {
+  public Speakers speakersEvenIfForbidden(BiConsumer<SpeakerPod, JsonObject> onState)
+      throws IOException {
     List<SpeakerPod> pods =
         discoveredPods.isEmpty()
             ? pods()
@@ -387,7 +387,7 @@ public final class HeraldClient implements AutoCloseable {
   public OptionalLong connections(SpeakerPod pod, Set<String> ignored) {
     try {
       return client.connections(pod, ignored);
-    } catch (AccessException | IllegalArgumentException e) {
+    } catch (AccessException | JsonParseException e) {
       return OptionalLong.empty();
     }
   }
@@ -401,16 +401,18 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   private SpeakerView view(
-      SpeakerPod pod, Query<Tree> query, BiConsumer<SpeakerPod, Tree> onState) {
+      SpeakerPod pod, Query<JsonObject> query, BiConsumer<SpeakerPod, JsonObject> onState) {
     if (!pod.notRunningReason().isEmpty()) {
       return SpeakerView.failed(pod, pod.notRunningReason());
     }
     try {
-      Tree state = query.ask(pod);
+      JsonObject state = query.ask(pod);
       onState.accept(pod, state);
-      return SpeakerView.answered(pod, StateDocument.read(state.fields()));
+      return SpeakerView.answered(pod, StateDocument.read(state));
     } catch (AccessException e) {
       return new SpeakerView(pod, StateDocument.EMPTY, describeError(e.reason()), e.isDenied());
+    } catch (JsonParseException e) {
+      return SpeakerView.failed(pod, "its answer is not a JSON object");
     } catch (IllegalArgumentException e) {
       return SpeakerView.failed(pod, "its answer is " + e.getMessage());
     }
@@ -434,15 +436,15 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /** Returns the open connections by address, for each node whose speaker counts them. */
-  public Map<String, Tree> connectionsByAddress(Speakers speakers) throws IOException {
-    Map<String, Tree> byNode = new TreeMap<>();
+  public Map<String, JsonObject> connectionsByAddress(Speakers speakers) throws IOException {
+    Map<String, JsonObject> byNode = new TreeMap<>();
     queryAll(speakers, client::connectionsByAddress)
         .forEach((node, counts) -> counts.ifPresent(found -> byNode.put(node, found)));
     return byNode;
   }
 
   /** Returns the Akka cluster as each speaker sees it, by node. */
-  public Map<String, Tree> members(Speakers speakers) throws IOException {
+  public Map<String, JsonObject> members(Speakers speakers) throws IOException {
     return queryAll(speakers, client::members);
   }
 
@@ -454,7 +456,7 @@ public final class HeraldClient implements AutoCloseable {
             pod -> {
               try {
                 return Optional.of(query.ask(pod));
-              } catch (AccessException | IllegalArgumentException e) {
+              } catch (AccessException | JsonParseException e) {
                 return Optional.<T>empty();
               }
             },

@@ -1,6 +1,8 @@
 package io.herald.commands.client;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import io.herald.model.json.Json;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,12 +33,13 @@ public final class InstallRecord {
   private InstallRecord() {}
 
   /** Returns whether the installer was the last to apply manifests to this DaemonSet. */
-  public static boolean isMarked(Tree daemonSet) {
-    return annotations(daemonSet).has(MARKER) || annotations(daemonSet).has(RELOCATED_MARKER);
+  public static boolean isMarked(JsonObject daemonSet) {
+    return Json.has(annotations(daemonSet), MARKER)
+        || Json.has(annotations(daemonSet), RELOCATED_MARKER);
   }
 
   /** Returns the manifest that was last applied, or empty if it is missing or overwritten. */
-  public static Optional<Tree> manifest(Tree object) {
+  public static Optional<JsonObject> manifest(JsonObject object) {
     return parse(object).filter(unused -> !isOverwritten(object));
   }
 
@@ -44,31 +47,31 @@ public final class InstallRecord {
    * Returns whether the last applied manifest is a copy of the stored object, with the operator's
    * edits. {@code kubectl replace} writes such a copy, and version 0.6.0 undoes upgrades with it.
    */
-  public static boolean isOverwritten(Tree object) {
-    return parse(object).filter(manifest -> manifest.at("metadata").has("uid")).isPresent();
+  public static boolean isOverwritten(JsonObject object) {
+    return parse(object).filter(manifest -> Json.has(manifest, "metadata", "uid")).isPresent();
   }
 
   /**
    * Returns the metadata for a patch that gives another object the same record as {@code object}. A
    * null value removes an annotation. The result is empty if {@code object} has no record.
    */
-  public static Map<String, Object> asMetadata(Tree object) {
-    Tree present = annotations(object);
+  public static Map<String, Object> asMetadata(JsonObject object) {
+    JsonObject present = annotations(object);
     Map<String, @Nullable Object> annotations = new HashMap<>();
     Stream.of(LAST_APPLIED, MARKER, RELOCATED_MARKER)
-        .forEach(name -> annotations.put(name, present.fields().get(name)));
-    return present.has(LAST_APPLIED) ? Map.of("annotations", annotations) : Map.of();
+        .forEach(name -> annotations.put(name, present.get(name)));
+    return Json.has(present, LAST_APPLIED) ? Map.of("annotations", annotations) : Map.of();
   }
 
-  private static Optional<Tree> parse(Tree object) {
+  private static Optional<JsonObject> parse(JsonObject object) {
     try {
-      return Optional.of(Tree.parse(annotations(object).text(LAST_APPLIED)));
-    } catch (IllegalArgumentException e) {
+      return Optional.of(Json.parse(Json.text(annotations(object), LAST_APPLIED)));
+    } catch (JsonParseException e) {
       return Optional.empty();
     }
   }
 
-  private static Tree annotations(Tree object) {
-    return object.at("metadata", "annotations");
+  private static JsonObject annotations(JsonObject object) {
+    return Json.child(object, "metadata", "annotations");
   }
 }

@@ -1,7 +1,8 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.io.IOException;
 
 /**
@@ -20,7 +21,7 @@ final class KeySecret {
    *
    * @throws IOException if the key is in a folder that is not mounted from a Secret
    */
-  static String name(ClusterAccess cluster, Tree pod) throws IOException {
+  static String name(ClusterAccess cluster, JsonObject pod) throws IOException {
     SpeakerContainer container = new SpeakerContainer(cluster, pod);
     String secret = container.variable("HERALD_ENCRYPTION_SECRET");
     if (!secret.isEmpty()) {
@@ -30,13 +31,14 @@ final class KeySecret {
     if (folder.isEmpty()) {
       return DEFAULT;
     }
-    return container.spec().objects("volumeMounts").stream()
-        .filter(mount -> withSlash(mount.text("mountPath")).equals(withSlash(folder)))
+    return Json.objects(container.spec(), "volumeMounts").stream()
+        .filter(mount -> withSlash(Json.text(mount, "mountPath")).equals(withSlash(folder)))
         .flatMap(
             mount ->
-                SpeakerContainer.named(pod.at("spec").objects("volumes"), mount.text("name"))
+                SpeakerContainer.named(
+                    Json.objects(pod, "spec", "volumes"), Json.text(mount, "name"))
                     .stream())
-        .map(volume -> volume.at("secret").text("secretName"))
+        .map(volume -> Json.text(volume, "secret", "secretName"))
         .filter(name -> !name.isEmpty())
         .findFirst()
         .orElseThrow(

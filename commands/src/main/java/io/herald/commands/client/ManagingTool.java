@@ -1,8 +1,9 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,23 +54,25 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
    * Finds the tool. Labels and annotations stay when a user leaves a tool, so they do not count if
    * the object that they name is known to be gone.
    */
-  public static ManagingTool of(ClusterAccess cluster, Tree daemonSet) throws AccessException {
-    return find(cluster, daemonSet, helm(cluster, daemonSet.at("metadata"), true));
+  public static ManagingTool of(ClusterAccess cluster, JsonObject daemonSet)
+      throws AccessException {
+    return find(cluster, daemonSet, helm(cluster, Json.child(daemonSet, "metadata"), true));
   }
 
   /**
    * Finds the tool for the wording of advice. Helm's records are Secrets in any namespace, so they
    * are read only if both Helm and the installer have marked the DaemonSet.
    */
-  public static ManagingTool forAdvice(ClusterAccess cluster, Tree daemonSet)
+  public static ManagingTool forAdvice(ClusterAccess cluster, JsonObject daemonSet)
       throws AccessException {
     boolean marked = InstallRecord.isMarked(daemonSet);
-    return find(cluster, daemonSet, helm(cluster, daemonSet.at("metadata"), marked));
+    return find(cluster, daemonSet, helm(cluster, Json.child(daemonSet, "metadata"), marked));
   }
 
   private static ManagingTool find(
-      ClusterAccess cluster, Tree daemonSet, Optional<ManagingTool> helm) throws AccessException {
-    Tree labels = daemonSet.at("metadata", "labels");
+      ClusterAccess cluster, JsonObject daemonSet, Optional<ManagingTool> helm)
+      throws AccessException {
+    JsonObject labels = Json.child(daemonSet, "metadata", "labels");
     List<ManagingTool> tools = new ArrayList<>();
     // Flux stores Helm's records in this cluster, even if it runs in another.
     Optional<ManagingTool> release =
@@ -77,11 +80,11 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
             .filter(tool -> tool.confirmed || helm.isPresent());
     release.ifPresent(tools::add);
     flux(cluster, Kind.FLUX_KUSTOMIZATION, labels).ifPresent(tools::add);
-    String id = daemonSet.at("metadata", "annotations").text(ARGO_ID).replaceFirst(":.*", "");
-    argo(cluster, id.isEmpty() ? labels.text(ARGO_LABEL) : id).ifPresent(tools::add);
+    String id = Json.text(daemonSet, "metadata", "annotations", ARGO_ID).replaceFirst(":.*", "");
+    argo(cluster, id.isEmpty() ? Json.text(labels, ARGO_LABEL) : id).ifPresent(tools::add);
     // Other tools also set this label, so it counts only if an Application for this cluster is
     // found.
-    argo(cluster, labels.text("app.kubernetes.io/instance"))
+    argo(cluster, Json.text(labels, "app.kubernetes.io/instance"))
         .filter(ManagingTool::confirmed)
         .ifPresent(tools::add);
     helm.filter(unused -> release.isEmpty()).ifPresent(tools::add);
@@ -93,10 +96,13 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
         .orElse(new ManagingTool(otherwise, "", "", true));
   }
 
-  private static Optional<ManagingTool> flux(ClusterAccess cluster, Kind kind, Tree labels)
+  private static Optional<ManagingTool> flux(ClusterAccess cluster, Kind kind, JsonObject labels)
       throws AccessException {
     return unlessGone(
-        cluster, kind, labels.text(kind.group + "/name"), labels.text(kind.group + "/namespace"));
+        cluster,
+        kind,
+        Json.text(labels, kind.group + "/name"),
+        Json.text(labels, kind.group + "/namespace"));
   }
 
   /** Looks for an Application, which is named NAMESPACE_NAME outside Argo CD's own namespace. */
@@ -112,13 +118,17 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
       return Optional.empty();
     }
     try {
-      String api = cluster.get("/apis/" + kind.group).at("preferredVersion").text("groupVersion");
+      String api =
+          Json.text(cluster.get("/apis/" + kind.group), "preferredVersion", "groupVersion");
       Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
       return cluster.list("/apis/" + api + "/" + kind.resource, byName).stream()
           .map(
               object ->
                   new ManagingTool(
-                      kind, name, object.at("metadata").text("namespace"), isFor(cluster, object)))
+                      kind,
+                      name,
+                      Json.text(object, "metadata", "namespace"),
+                      isFor(cluster, object)))
           .filter(found -> namespace.isEmpty() || found.namespace.equals(namespace))
           .max(Comparator.comparing(ManagingTool::confirmed));
     } catch (AccessException e) {
@@ -130,11 +140,11 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
   }
 
   /** Returns false for an Application whose destination seems to be another cluster. */
-  private static boolean isFor(ClusterAccess cluster, Tree object) {
-    Tree destination = object.at("spec", "destination");
-    String server = destination.text("server");
+  private static boolean isFor(ClusterAccess cluster, JsonObject object) {
+    JsonObject destination = Json.child(object, "spec", "destination");
+    String server = Json.text(destination, "server");
     return server.isEmpty()
-        ? List.of("", "in-cluster").contains(destination.text("name"))
+        ? List.of("", "in-cluster").contains(Json.text(destination, "name"))
         : server.startsWith("https://kubernetes.default") || server.equals(cluster.server());
   }
 
@@ -142,14 +152,14 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
    * Looks for Helm's records. They are assumed to exist if {@code verify} is false, or if the user
    * may not list them.
    */
-  private static Optional<ManagingTool> helm(ClusterAccess cluster, Tree metadata, boolean verify)
-      throws AccessException {
-    String name = metadata.at("annotations").text("meta.helm.sh/release-name");
+  private static Optional<ManagingTool> helm(
+      ClusterAccess cluster, JsonObject metadata, boolean verify) throws AccessException {
+    String name = Json.text(metadata, "annotations", "meta.helm.sh/release-name");
     if (name.isEmpty()) {
       return Optional.empty();
     }
-    String own = metadata.text("namespace");
-    String annotated = metadata.at("annotations").text("meta.helm.sh/release-namespace");
+    String own = Json.text(metadata, "namespace");
+    String annotated = Json.text(metadata, "annotations", "meta.helm.sh/release-namespace");
     Optional<ManagingTool> assumed =
         Optional.of(
             new ManagingTool(Kind.HELM, name, annotated.isEmpty() ? own : annotated, false));
@@ -159,8 +169,8 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
     try {
       for (String resource : List.of("secrets", "configmaps")) {
         Map<String, String> records = Map.of("labelSelector", "owner=helm,name=" + name);
-        for (Tree record : cluster.list("/api/v1/" + resource, records)) {
-          String namespace = record.at("metadata").text("namespace");
+        for (JsonObject record : cluster.list("/api/v1/" + resource, records)) {
+          String namespace = Json.text(record, "metadata", "namespace");
           if (namespace.equals(own) || hasSpeakers(record, resource.equals("secrets"))) {
             return Optional.of(new ManagingTool(Kind.HELM, name, namespace, true));
           }
@@ -179,9 +189,9 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
    * Returns whether a Helm record includes the speakers' DaemonSet. The chart's name does not tell,
    * because Herald's chart can be part of another.
    */
-  private static boolean hasSpeakers(Tree record, boolean secret) {
+  private static boolean hasSpeakers(JsonObject record, boolean secret) {
     try {
-      byte[] data = Base64.getDecoder().decode(record.at("data").text("release"));
+      byte[] data = Base64.getDecoder().decode(Json.text(record, "data", "release"));
       try (InputStream release =
           new GZIPInputStream(
               new ByteArrayInputStream(secret ? Base64.getDecoder().decode(data) : data))) {
@@ -214,25 +224,25 @@ public record ManagingTool(Kind kind, String name, String namespace, boolean con
    * Returns the sentences with which a command refuses to work. If the tool is not confirmed, they
    * also say how to remove its metadata.
    */
-  public String refusal(Tree daemonSet, String withHelm, String withGit) {
+  public String refusal(JsonObject daemonSet, String withHelm, String withGit) {
     String text =
         "Nothing was changed, because %s. %s".formatted(manages(), usesGit() ? withGit : withHelm);
     if (confirmed) {
       return text;
     }
-    Tree metadata = daemonSet.at("metadata");
+    JsonObject metadata = Json.child(daemonSet, "metadata");
     String key =
         switch (kind) {
           case HELM -> "meta.helm.sh/release-name";
-          case ARGO_CD -> metadata.at("annotations").has(ARGO_ID) ? ARGO_ID : ARGO_LABEL;
+          case ARGO_CD -> Json.has(metadata, "annotations", ARGO_ID) ? ARGO_ID : ARGO_LABEL;
           default -> kind.group + "/name";
         };
     return "%s If it no longer manages Herald, run \"kubectl -n %s %s daemonset %s %s-\"."
         .formatted(
             text,
-            metadata.text("namespace"),
-            metadata.at("annotations").has(key) ? "annotate" : "label",
-            metadata.text("name"),
+            Json.text(metadata, "namespace"),
+            Json.has(metadata, "annotations", key) ? "annotate" : "label",
+            Json.text(metadata, "name"),
             key);
   }
 }

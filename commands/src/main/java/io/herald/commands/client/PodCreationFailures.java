@@ -1,6 +1,7 @@
 package io.herald.commands.client;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -36,10 +37,11 @@ public final class PodCreationFailures {
    * observedGeneration} counts too, because older DaemonSet controllers do not update the status
    * while they cannot create a pod.
    */
-  static boolean mayLackPods(Tree daemonSet, Speakers speakers) {
-    Tree status = daemonSet.at("status");
-    return status.number("desiredNumberScheduled") > speakers.all().size()
-        || status.number("observedGeneration") < daemonSet.at("metadata").number("generation");
+  static boolean mayLackPods(JsonObject daemonSet, Speakers speakers) {
+    JsonObject status = Json.child(daemonSet, "status");
+    return Json.number(status, "desiredNumberScheduled") > speakers.all().size()
+        || Json.number(status, "observedGeneration")
+            < Json.number(daemonSet, "metadata", "generation");
   }
 
   /**
@@ -47,11 +49,13 @@ public final class PodCreationFailures {
    * is none, if it is older than {@link #MAX_AGE}, or if a pod has been created since.
    */
   static Optional<Problem> finding(
-      Tree daemonSet, List<Tree> events, Speakers speakers, Instant now) {
-    Tree metadata = daemonSet.at("metadata");
-    List<Tree> own =
+      JsonObject daemonSet, List<JsonObject> events, Speakers speakers, Instant now) {
+    JsonObject metadata = Json.child(daemonSet, "metadata");
+    List<JsonObject> own =
         events.stream()
-            .filter(event -> event.at("involvedObject").text("uid").equals(metadata.text("uid")))
+            .filter(
+                event ->
+                    Json.text(event, "involvedObject", "uid").equals(Json.text(metadata, "uid")))
             .toList();
     List<Instant> limits = new ArrayList<>(List.of(now.minus(MAX_AGE)));
     speakers.all().forEach(view -> limits.add(view.pod().history().created()));
@@ -61,23 +65,26 @@ public final class PodCreationFailures {
         .filter(event -> !time(event).isBefore(Collections.max(limits)))
         .map(
             event ->
-                problem(metadata.text("namespace"), metadata.text("name"), event.text("message")));
+                problem(
+                    Json.text(metadata, "namespace"),
+                    Json.text(metadata, "name"),
+                    Json.text(event, "message")));
   }
 
-  private static Stream<Tree> withReason(List<Tree> events, String reason) {
-    return events.stream().filter(event -> event.text("reason").equals(reason));
+  private static Stream<JsonObject> withReason(List<JsonObject> events, String reason) {
+    return events.stream().filter(event -> Json.text(event, "reason").equals(reason));
   }
 
   /**
    * Returns when an event last occurred. It takes the latest of three fields, because the core API
    * and events.k8s.io record that time differently.
    */
-  private static Instant time(Tree event) {
+  private static Instant time(JsonObject event) {
     return Collections.max(
         List.of(
             SpeakerPod.time(event, "lastTimestamp"),
             SpeakerPod.time(event, "eventTime"),
-            SpeakerPod.time(event.at("series"), "lastObservedTime")));
+            SpeakerPod.time(Json.child(event, "series"), "lastObservedTime")));
   }
 
   private static Problem problem(String namespace, String name, String message) {

@@ -1,11 +1,12 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonObject;
 import io.herald.bootstrap.keys.Keyring;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.TokenSecret;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.view.SpeakerPod;
@@ -38,7 +39,7 @@ final class SpeakerClient {
 
   private final ClusterAccess cluster;
   private final Map<String, Token> tokens = new ConcurrentHashMap<>();
-  private final Map<String, Tree> podOfNamespace = new ConcurrentHashMap<>();
+  private final Map<String, JsonObject> podOfNamespace = new ConcurrentHashMap<>();
 
   /**
    * The token for the speakers' management port. If it could not be read, {@code value} is empty
@@ -54,25 +55,25 @@ final class SpeakerClient {
    * Caches one speaker pod for each namespace. Its spec supplies the names of the allocator's Lease
    * and of the Secret with the speakers' key.
    */
-  void cachePod(Tree pod) {
-    podOfNamespace.putIfAbsent(pod.at("metadata").text("namespace"), pod);
+  void cachePod(JsonObject pod) {
+    podOfNamespace.putIfAbsent(Json.text(pod, "metadata", "namespace"), pod);
   }
 
   /** Returns the name of the allocator's Lease. */
   String leaseName(String namespace) {
     String name =
-        new SpeakerContainer(cluster, podOfNamespace.getOrDefault(namespace, Tree.EMPTY))
+        new SpeakerContainer(cluster, podOfNamespace.getOrDefault(namespace, new JsonObject()))
             .variable("HERALD_ALLOCATOR_LEASE_NAME");
     return name.isEmpty() ? "herald-allocator" : name;
   }
 
-  Tree state(SpeakerPod pod) throws AccessException {
-    return Tree.parse(get(pod, "/state"));
+  JsonObject state(SpeakerPod pod) throws AccessException {
+    return Json.parse(get(pod, "/state"));
   }
 
   /** Returns the sections of a speaker's state that say what it announces and spreads. */
-  Tree announcements(SpeakerPod pod) throws AccessException {
-    return Tree.parse(get(pod, "/state?section=announced&section=bgp&section=spread"));
+  JsonObject announcements(SpeakerPod pod) throws AccessException {
+    return Json.parse(get(pod, "/state?section=announced&section=bgp&section=spread"));
   }
 
   /**
@@ -81,26 +82,26 @@ final class SpeakerClient {
    * only the total, which includes the {@code ignored} addresses.
    */
   OptionalLong connections(SpeakerPod pod, Set<String> ignored) throws AccessException {
-    Optional<Tree> byAddress = connectionsByAddress(pod);
+    Optional<JsonObject> byAddress = connectionsByAddress(pod);
     if (byAddress.isPresent()) {
-      Tree counts = byAddress.get();
+      JsonObject counts = byAddress.get();
       return OptionalLong.of(
-          counts.json().keySet().stream()
+          counts.keySet().stream()
               .filter(address -> !ignored.contains(address))
-              .mapToLong(counts::number)
+              .mapToLong(key -> Json.number(counts, key))
               .sum());
     }
-    Tree total = Tree.parse(get(pod, "/state?section=connections"));
-    return total.has("connections")
-        ? OptionalLong.of(total.number("connections"))
+    JsonObject total = Json.parse(get(pod, "/state?section=connections"));
+    return Json.has(total, "connections")
+        ? OptionalLong.of(Json.number(total, "connections"))
         : OptionalLong.empty();
   }
 
   /** Returns a node's open connections by address, or empty if its speaker cannot count them. */
-  Optional<Tree> connectionsByAddress(SpeakerPod pod) throws AccessException {
-    Tree answer = Tree.parse(get(pod, "/state?section=connectionsByAddress"));
-    return answer.has("connectionsByAddress")
-        ? Optional.of(answer.at("connectionsByAddress"))
+  Optional<JsonObject> connectionsByAddress(SpeakerPod pod) throws AccessException {
+    JsonObject answer = Json.parse(get(pod, "/state?section=connectionsByAddress"));
+    return Json.has(answer, "connectionsByAddress")
+        ? Optional.of(Json.child(answer, "connectionsByAddress"))
         : Optional.empty();
   }
 
@@ -113,8 +114,8 @@ final class SpeakerClient {
   }
 
   /** Returns the Akka cluster as this speaker sees it. */
-  Tree members(SpeakerPod pod) throws AccessException {
-    return Tree.parse(get(pod, "/cluster/members"));
+  JsonObject members(SpeakerPod pod) throws AccessException {
+    return Json.parse(get(pod, "/cluster/members"));
   }
 
   /**
@@ -124,14 +125,14 @@ final class SpeakerClient {
    *     ({@code addresses=all}) or the placement of all addresses after draining a node ({@code
    *     without=node1})
    */
-  Tree decision(SpeakerPod pod, String query) throws AccessException {
-    return Tree.parse(get(pod, "/herald/decision?" + query));
+  JsonObject decision(SpeakerPod pod, String query) throws AccessException {
+    return Json.parse(get(pod, "/herald/decision?" + query));
   }
 
   /** Has a speaker test one address of a Service through the address's owner. */
-  Tree test(SpeakerPod pod, ServiceKey key, IpAddress address) throws AccessException {
+  JsonObject test(SpeakerPod pod, ServiceKey key, IpAddress address) throws AccessException {
     String query = "namespace=%s&service=%s&address=%s";
-    return Tree.parse(
+    return Json.parse(
         get(pod, "/herald/test?" + query.formatted(key.namespace(), key.name(), address)));
   }
 
@@ -217,7 +218,8 @@ final class SpeakerClient {
   private Optional<String> publishedToken(String namespace) throws IOException {
     String path = "/api/v1/namespaces/" + namespace + "/secrets/" + TokenSecret.NAME;
     try {
-      byte[] token = Base64.getDecoder().decode(cluster.get(path).at("data").text(TokenSecret.KEY));
+      byte[] token =
+          Base64.getDecoder().decode(Json.text(cluster.get(path), "data", TokenSecret.KEY));
       // Accept only hexadecimal digits, because the token goes into an HTTP header, and anyone who
       // may write Secrets could have edited it.
       return Optional.of(new String(token, StandardCharsets.US_ASCII))
@@ -231,12 +233,13 @@ final class SpeakerClient {
   }
 
   private String tokenFromKey(String namespace) throws IOException {
-    String secret = KeySecret.name(cluster, podOfNamespace.getOrDefault(namespace, Tree.EMPTY));
-    Tree data = secret(namespace, secret).at("data");
+    String secret =
+        KeySecret.name(cluster, podOfNamespace.getOrDefault(namespace, new JsonObject()));
+    JsonObject data = Json.child(secret(namespace, secret), "data");
     Map<String, byte[]> files = new HashMap<>();
     try {
-      for (String file : data.fields().keySet()) {
-        files.put(file, Base64.getDecoder().decode(data.text(file)));
+      for (String file : data.keySet()) {
+        files.put(file, Base64.getDecoder().decode(Json.text(data, file)));
       }
       // Use the key that is currently in force rather than the newest. During a key rotation, some
       // speakers have not loaded the newest key yet, but all accept the current one.
@@ -246,7 +249,7 @@ final class SpeakerClient {
     }
   }
 
-  private Tree secret(String namespace, String name) throws IOException {
+  private JsonObject secret(String namespace, String name) throws IOException {
     try {
       return cluster.get("/api/v1/namespaces/" + namespace + "/secrets/" + name);
     } catch (AccessException e) {

@@ -1,16 +1,17 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads a speaker's settings from the spec of its pod, without asking the speaker. */
-record SpeakerContainer(ClusterAccess cluster, Tree pod) {
+record SpeakerContainer(ClusterAccess cluster, JsonObject pod) {
 
-  Tree spec() {
-    return named(pod.at("spec").objects("containers"), "speaker").orElse(Tree.EMPTY);
+  JsonObject spec() {
+    return named(Json.objects(pod, "spec", "containers"), "speaker").orElse(new JsonObject());
   }
 
   /**
@@ -19,31 +20,32 @@ record SpeakerContainer(ClusterAccess cluster, Tree pod) {
    * last of those wins.
    */
   String variable(String name) {
-    Optional<Tree> own = named(spec().objects("env"), name);
+    Optional<JsonObject> own = named(Json.objects(spec(), "env"), name);
     if (own.isPresent()) {
-      return own.get().text("value");
+      return Json.text(own.get(), "value");
     }
-    return spec().objects("envFrom").stream()
-        .map(source -> source.at("configMapRef").text("name"))
+    return Json.objects(spec(), "envFrom").stream()
+        .map(source -> Json.text(source, "configMapRef", "name"))
         .filter(configMap -> !configMap.isEmpty())
-        .map(configMap -> data(configMap).text(name))
+        .map(configMap -> Json.text(data(configMap), name))
         .filter(value -> !value.isEmpty())
         .reduce((first, last) -> last)
         .orElse("");
   }
 
-  private Tree data(String configMap) {
-    String namespace = pod.at("metadata").text("namespace");
+  private JsonObject data(String configMap) {
+    String namespace = Json.text(pod, "metadata", "namespace");
     try {
-      return cluster.get("/api/v1/namespaces/" + namespace + "/configmaps/" + configMap).at("data");
+      return Json.child(
+          cluster.get("/api/v1/namespaces/" + namespace + "/configmaps/" + configMap), "data");
     } catch (AccessException e) {
       // Treat a missing or unreadable ConfigMap as empty. It is optional, and callers fall back to
       // the default of the variable that they look up.
-      return Tree.EMPTY;
+      return new JsonObject();
     }
   }
 
-  static Optional<Tree> named(List<Tree> objects, String name) {
-    return objects.stream().filter(object -> object.text("name").equals(name)).findFirst();
+  static Optional<JsonObject> named(List<JsonObject> objects, String name) {
+    return objects.stream().filter(object -> Json.text(object, "name").equals(name)).findFirst();
   }
 }

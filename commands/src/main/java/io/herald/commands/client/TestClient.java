@@ -1,6 +1,8 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonParseException;
 import io.herald.kubernetes.access.AccessException;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.report.SpeakerReport;
@@ -83,8 +85,8 @@ public final class TestClient {
   private ServiceTestAnswer ask(SpeakerView tester, ServiceKey key, IpAddress address) {
     try {
       return Records.read(
-          client.test(tester.pod(), key, address).at("test").fields(), ServiceTestAnswer.class);
-    } catch (AccessException | IllegalArgumentException e) {
+          Json.child(client.test(tester.pod(), key, address), "test"), ServiceTestAnswer.class);
+    } catch (AccessException | JsonParseException | IllegalArgumentException e) {
       return ServiceTestAnswer.skipped(Obstacle.UNAVAILABLE);
     }
   }

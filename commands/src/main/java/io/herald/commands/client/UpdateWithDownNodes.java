@@ -1,7 +1,8 @@
 package io.herald.commands.client;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.pods.PodList;
+import io.herald.model.json.Json;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * @param revisions the DaemonSet's ControllerRevisions, or none if the user may not list them
  */
 public record UpdateWithDownNodes(
-    Tree daemonSet, List<Tree> pods, Set<String> down, List<Tree> revisions) {
+    JsonObject daemonSet, List<JsonObject> pods, Set<String> down, List<JsonObject> revisions) {
 
   private static final String HASH = "controller-revision-hash";
 
@@ -40,7 +41,7 @@ public record UpdateWithDownNodes(
   }
 
   /** Returns the running nodes' pods that have the current template. */
-  public List<Tree> updated() {
+  public List<JsonObject> updated() {
     return running().filter(this::isCurrent).toList();
   }
 
@@ -78,7 +79,7 @@ public record UpdateWithDownNodes(
    * more ready pods than exist is stale, and may hide a pod that has not been replaced.
    */
   private boolean isSettled() {
-    return status("observedGeneration") >= daemonSet.at("metadata").number("generation")
+    return status("observedGeneration") >= Json.number(daemonSet, "metadata", "generation")
         && status("currentNumberScheduled") >= status("desiredNumberScheduled")
         && status("numberReady") <= pods.stream().filter(pod -> parse(pod).ready()).count()
         && running().findAny().isPresent()
@@ -91,23 +92,26 @@ public record UpdateWithDownNodes(
    * Returns whether a pod has the current template. After a rollback, a pod of an earlier
    * generation can have it too.
    */
-  private boolean isCurrent(Tree pod) {
+  private boolean isCurrent(JsonObject pod) {
     if (revisions.isEmpty()
         && status("updatedNumberScheduled") >= status("desiredNumberScheduled")) {
       return true;
     }
     String generation =
-        daemonSet.at("metadata", "annotations").text("deprecated.daemonset.template.generation");
-    Stream<Tree> current =
+        Json.text(daemonSet, "metadata", "annotations", "deprecated.daemonset.template.generation");
+    Stream<JsonObject> current =
         Stream.concat(
-            revisions.stream().max(Comparator.comparing(each -> each.number("revision"))).stream(),
+            revisions.stream()
+                .max(Comparator.comparing(each -> Json.number(each, "revision")))
+                .stream(),
             pods.stream()
                 .filter(each -> label(each, "pod-template-generation").equals(generation)));
     return current.anyMatch(each -> label(each, HASH).equals(label(pod, HASH)));
   }
 
   private long maxUnavailable() {
-    String limit = daemonSet.at("spec", "updateStrategy", "rollingUpdate").text("maxUnavailable");
+    String limit =
+        Json.text(daemonSet, "spec", "updateStrategy", "rollingUpdate", "maxUnavailable");
     if (!limit.matches("\\d+%?")) {
       return 1;
     }
@@ -116,39 +120,42 @@ public record UpdateWithDownNodes(
         1, limit.endsWith("%") ? (number * status("desiredNumberScheduled") + 99) / 100 : number);
   }
 
-  private Stream<Tree> running() {
+  private Stream<JsonObject> running() {
     return pods.stream().filter(pod -> !isAbsent(pod));
   }
 
-  private boolean isAbsent(Tree pod) {
+  private boolean isAbsent(JsonObject pod) {
     return down.contains(node(pod));
   }
 
   private long status(String field) {
-    return daemonSet.at("status").number(field);
+    return Json.number(daemonSet, "status", field);
   }
 
-  private static PodList.Pod parse(Tree pod) {
-    return PodList.Pod.of(pod.json());
+  private static PodList.Pod parse(JsonObject pod) {
+    return PodList.Pod.of(pod);
   }
 
   /** Returns a pod's node. Until the pod is scheduled, only its affinity names that node. */
-  private static String node(Tree pod) {
-    Tree spec = pod.at("spec");
-    if (spec.has("nodeName")) {
-      return spec.text("nodeName");
+  private static String node(JsonObject pod) {
+    JsonObject spec = Json.child(pod, "spec");
+    if (Json.has(spec, "nodeName")) {
+      return Json.text(spec, "nodeName");
     }
-    return spec
-        .at("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
-        .objects("nodeSelectorTerms")
+    return Json.objects(
+            spec,
+            "affinity",
+            "nodeAffinity",
+            "requiredDuringSchedulingIgnoredDuringExecution",
+            "nodeSelectorTerms")
         .stream()
-        .flatMap(term -> term.objects("matchFields").stream())
-        .flatMap(field -> field.texts("values").stream())
+        .flatMap(term -> Json.objects(term, "matchFields").stream())
+        .flatMap(field -> Json.texts(field, "values").stream())
         .findFirst()
         .orElse("");
   }
 
-  private static String label(Tree object, String name) {
-    return object.at("metadata", "labels").text(name);
+  private static String label(JsonObject object, String name) {
+    return Json.text(object, "metadata", "labels", name);
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.commands.doctor;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
@@ -28,10 +29,10 @@ public final class ApiServerAddressCheck {
    * Returns a warning if the API server's URL in kube-proxy's ConfigMap has an address from
    * Herald's plan.
    */
-  public static Optional<Problem> finding(Tree configMap, Plan plan) {
-    Tree data = configMap.at("data");
-    return data.fields().keySet().stream()
-        .flatMap(key -> SERVER.matcher(data.text(key)).results())
+  public static Optional<Problem> finding(JsonObject configMap, Plan plan) {
+    JsonObject data = Json.child(configMap, "data");
+    return data.keySet().stream()
+        .flatMap(key -> SERVER.matcher(Json.text(data, key)).results())
         .flatMap(match -> IpAddress.tryParse(match.group(match.group(1) == null ? 2 : 1)).stream())
         .filter(address -> plan.assignment(address).isPresent())
         .findFirst()

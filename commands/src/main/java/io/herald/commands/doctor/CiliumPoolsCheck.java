@@ -2,6 +2,7 @@ package io.herald.commands.doctor;
 
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class CiliumPoolsCheck {
         return cluster.list(GROUP + "/" + version + "/ciliumloadbalancerippools").stream()
             .limit(1)
             .filter(pool -> cilium.assignsAddresses(loadBalancerClass))
-            .map(pool -> warning(pool.at("metadata").text("name")))
+            .map(pool -> warning(Json.text(pool, "metadata", "name")))
             .toList();
       } catch (AccessException e) {
         if (e.isUnauthorizedOrForbidden()) {

@@ -1,6 +1,7 @@
 package io.herald.commands.doctor;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -38,13 +39,13 @@ public final class DeadEndpointsCheck {
   public record Permissions(
       String namespace,
       String account,
-      List<Tree> policyBindings,
-      List<Tree> roles,
-      List<Tree> roleBindings) {
+      List<JsonObject> policyBindings,
+      List<JsonObject> roles,
+      List<JsonObject> roleBindings) {
 
     private boolean hasPolicy() {
       return policyBindings.stream()
-          .anyMatch(binding -> binding.at("spec").text("policyName").equals(POLICY));
+          .anyMatch(binding -> Json.text(binding, "spec", "policyName").equals(POLICY));
     }
 
     private boolean mayPatch() {
@@ -56,25 +57,26 @@ public final class DeadEndpointsCheck {
       Set<String> able =
           roles.stream()
               .filter(
-                  role -> role.objects("rules").stream().anyMatch(Permissions::allowsStatusPatch))
-              .map(role -> role.at("metadata").text("name"))
+                  role ->
+                      Json.objects(role, "rules").stream().anyMatch(Permissions::allowsStatusPatch))
+              .map(role -> Json.text(role, "metadata", "name"))
               .collect(Collectors.toSet());
       return roleBindings.stream()
-          .filter(binding -> able.contains(binding.at("roleRef").text("name")))
-          .filter(binding -> binding.objects("subjects").stream().anyMatch(this::isSpeaker))
-          .map(binding -> binding.at("metadata").text("name"))
+          .filter(binding -> able.contains(Json.text(binding, "roleRef", "name")))
+          .filter(binding -> Json.objects(binding, "subjects").stream().anyMatch(this::isSpeaker))
+          .map(binding -> Json.text(binding, "metadata", "name"))
           .toList();
     }
 
-    private boolean isSpeaker(Tree subject) {
-      return subject.text("kind").equals("ServiceAccount")
-          && subject.text("name").equals(account)
-          && subject.text("namespace").equals(namespace);
+    private boolean isSpeaker(JsonObject subject) {
+      return Json.text(subject, "kind").equals("ServiceAccount")
+          && Json.text(subject, "name").equals(account)
+          && Json.text(subject, "namespace").equals(namespace);
     }
 
-    private static boolean allowsStatusPatch(Tree rule) {
-      return rule.texts("resources").stream().anyMatch(Set.of("pods/status", "*")::contains)
-          && rule.texts("verbs").stream().anyMatch(Set.of("patch", "*")::contains);
+    private static boolean allowsStatusPatch(JsonObject rule) {
+      return Json.texts(rule, "resources").stream().anyMatch(Set.of("pods/status", "*")::contains)
+          && Json.texts(rule, "verbs").stream().anyMatch(Set.of("patch", "*")::contains);
     }
   }
 

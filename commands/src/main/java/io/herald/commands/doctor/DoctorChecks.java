@@ -1,7 +1,7 @@
 package io.herald.commands.doctor;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.client.ScrapedMetrics;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
@@ -69,7 +69,7 @@ public final class DoctorChecks {
       Speakers speakers,
       Set<String> nodes,
       Map<String, ScrapedMetrics> metrics,
-      List<Tree> workloads) {}
+      List<JsonObject> workloads) {}
 
   private DoctorChecks(Input input) {
     plan = input.speakers().plan();

@@ -15,8 +15,8 @@ import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.ReturnPaths;
 import io.herald.commands.report.StrictOption;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.watch.StoredCluster;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.view.ReportedChecks;
@@ -64,12 +64,12 @@ public final class DoctorCommand extends ClusterSubcommand {
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakersAndNodes();
     SpeakerStatuses statuses = speakers.statuses();
-    List<Tree> nodeObjects = list(client, progress, "/api/v1/nodes");
+    List<JsonObject> nodeObjects = list(client, progress, "/api/v1/nodes");
     Set<String> nodes =
         nodeObjects.stream()
-            .map(node -> node.at("metadata").text("name"))
+            .map(node -> Json.text(node, "metadata", "name"))
             .collect(Collectors.toSet());
-    List<Tree> workloads = workloads(client, progress);
+    List<JsonObject> workloads = workloads(client, progress);
     Optional<Problem> refusal = client.refusedPods(speakers, progress::note);
     List<Problem> findings = new ArrayList<>(refusal.stream().toList());
     Set<String> down = DownNodes.among(nodeObjects);
@@ -94,7 +94,8 @@ public final class DoctorCommand extends ClusterSubcommand {
                     new UntoleratedTaints(
                             nodeObjects.stream()
                                 .filter(
-                                    node -> speakers.on(node.at("metadata").text("name")).isEmpty())
+                                    node ->
+                                        speakers.on(Json.text(node, "metadata", "name")).isEmpty())
                                 .toList(),
                             daemonSet)
                         ::addTo));
@@ -118,7 +119,7 @@ public final class DoctorCommand extends ClusterSubcommand {
       findings.addAll(
           Problem.summarize(
               list(client, progress, "/api/v1/services").stream()
-                  .map(object -> StoredCluster.service(object.json()))
+                  .map(StoredCluster::service)
                   .flatMap(service -> AllocatorProblems.ofObject(service).stream())
                   .toList()));
     }
@@ -180,12 +181,12 @@ public final class DoctorCommand extends ClusterSubcommand {
    * Returns kube-proxy's ConfigMap, or an empty tree if it does not exist or the user may not read
    * it.
    */
-  private static Tree kubeProxyConfig(HeraldClient client) throws AccessException {
+  private static JsonObject kubeProxyConfig(HeraldClient client) throws AccessException {
     try {
       return client.cluster().get(ApiServerAddressCheck.KUBE_PROXY_CONFIG);
     } catch (AccessException e) {
       if (e.isUnauthorizedOrForbidden() || e.isNotFound()) {
-        return Tree.EMPTY;
+        return new JsonObject();
       }
       throw e;
     }
@@ -196,9 +197,9 @@ public final class DoctorCommand extends ClusterSubcommand {
    * a user with read-only access to Herald, the result has only the DaemonSets in Herald's
    * namespace.
    */
-  private static List<Tree> workloads(HeraldClient client, ProgressLine progress)
+  private static List<JsonObject> workloads(HeraldClient client, ProgressLine progress)
       throws IOException {
-    List<Tree> workloads = new ArrayList<>();
+    List<JsonObject> workloads = new ArrayList<>();
     List<String> forbidden = new ArrayList<>();
     for (String path : WORKLOADS) {
       try {
@@ -229,26 +230,26 @@ public final class DoctorCommand extends ClusterSubcommand {
   private static List<Problem> settingsAndUpdate(
       HeraldClient client,
       ProgressLine progress,
-      List<Tree> workloads,
+      List<JsonObject> workloads,
       Speakers speakers,
       Set<String> down,
       FixAdvice advice)
       throws IOException {
     String namespacePath = "/namespaces/" + client.namespace();
-    Optional<Tree> daemonSet = daemonSet(client, workloads);
+    Optional<JsonObject> daemonSet = daemonSet(client, workloads);
     if (daemonSet.isEmpty()) {
       return List.of();
     }
     String name = SettingsCheck.source(daemonSet.get()).orElseThrow();
-    List<Tree> roles =
+    List<JsonObject> roles =
         list(client, progress, "/apis/rbac.authorization.k8s.io/v1" + namespacePath + "/roles");
     // Select the ConfigMap by name, so that an RBAC rule for just this ConfigMap allows the list.
     Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
     List<Problem> problems = new ArrayList<>();
     Optional<Problem> pending = Optional.empty();
-    for (Tree configMap :
+    for (JsonObject configMap :
         list(client, progress, "/api/v1" + namespacePath + "/configmaps", byName)) {
-      if (configMap.at("metadata").text("name").equals(name)) {
+      if (Json.text(configMap, "metadata", "name").equals(name)) {
         problems.addAll(SettingsCheck.findings(daemonSet.get(), configMap, roles));
         if (new SpeakerUpdate(speakers).nodes().isEmpty()) {
           pending =
@@ -279,9 +280,9 @@ public final class DoctorCommand extends ClusterSubcommand {
         .flatMap(view -> client.variables(view.pod()));
   }
 
-  private static Optional<Tree> daemonSet(HeraldClient client, List<Tree> workloads) {
+  private static Optional<JsonObject> daemonSet(HeraldClient client, List<JsonObject> workloads) {
     return workloads.stream()
-        .filter(workload -> workload.at("metadata").text("namespace").equals(client.namespace()))
+        .filter(workload -> Json.text(workload, "metadata", "namespace").equals(client.namespace()))
         .filter(workload -> SettingsCheck.source(workload).isPresent())
         .findFirst();
   }
@@ -292,10 +293,11 @@ public final class DoctorCommand extends ClusterSubcommand {
    * a note and returns empty.
    */
   private static Optional<DeadEndpointsCheck.Permissions> deadEndpointPermissions(
-      HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
+      HeraldClient client, ProgressLine progress, List<JsonObject> workloads) throws IOException {
     String account =
         daemonSet(client, workloads)
-            .map(daemonSet -> daemonSet.at("spec", "template", "spec").text("serviceAccountName"))
+            .map(
+                daemonSet -> Json.text(daemonSet, "spec", "template", "spec", "serviceAccountName"))
             .orElse("speaker");
     try {
       String roles = "/apis/rbac.authorization.k8s.io/v1/clusterrole";
@@ -321,7 +323,7 @@ public final class DoctorCommand extends ClusterSubcommand {
    * Lists the ValidatingAdmissionPolicyBindings, or returns empty if the API server is too old to
    * have them.
    */
-  private static List<Tree> list(HeraldClient client, ProgressLine progress, String path)
+  private static List<JsonObject> list(HeraldClient client, ProgressLine progress, String path)
       throws IOException {
     return list(client, progress, path, Map.of());
   }
@@ -330,7 +332,7 @@ public final class DoctorCommand extends ClusterSubcommand {
    * Lists the objects at an API path. If the user lacks the permission, it prints a note and
    * returns an empty list, so that the other checks still run.
    */
-  private static List<Tree> list(
+  private static List<JsonObject> list(
       HeraldClient client, ProgressLine progress, String path, Map<String, String> query)
       throws IOException {
     try {

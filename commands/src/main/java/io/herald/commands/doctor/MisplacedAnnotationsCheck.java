@@ -1,6 +1,7 @@
 package io.herald.commands.doctor;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.ServiceAnnotation;
@@ -15,22 +16,23 @@ final class MisplacedAnnotationsCheck {
 
   private MisplacedAnnotationsCheck() {}
 
-  static List<Problem> findings(List<Tree> workloads) {
+  static List<Problem> findings(List<JsonObject> workloads) {
     return Problem.summarize(
         workloads.stream().flatMap(MisplacedAnnotationsCheck::finding).toList());
   }
 
-  private static Stream<Problem> finding(Tree workload) {
-    Tree metadata = workload.at("metadata");
-    Tree ofPods = workload.at("spec", "template", "metadata", "annotations");
+  private static Stream<Problem> finding(JsonObject workload) {
+    JsonObject metadata = Json.child(workload, "metadata");
+    JsonObject ofPods = Json.child(workload, "spec", "template", "metadata", "annotations");
     return ServiceAnnotation.allKeys().stream()
-        .filter(key -> metadata.at("annotations").has(key) || ofPods.has(key))
+        .filter(key -> Json.has(metadata, "annotations", key) || Json.has(ofPods, key))
         .limit(1)
         .map(
             key ->
                 Problem.warning(
                     ProblemCode.UNKNOWN_ANNOTATION,
-                    "workload %s/%s".formatted(metadata.text("namespace"), metadata.text("name")),
+                    "workload %s/%s"
+                        .formatted(Json.text(metadata, "namespace"), Json.text(metadata, "name")),
                     "the annotation %s has no effect on a workload or its pods".formatted(key),
                     "move it to metadata.annotations of the Service"));
   }

@@ -1,6 +1,7 @@
 package io.herald.commands.doctor;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.util.LinkedHashMap;
@@ -31,55 +32,57 @@ public final class OtherLoadBalancersCheck {
    * Returns one warning for each other load balancer that runs in these DaemonSets, Deployments and
    * pods.
    */
-  public static List<Problem> in(List<Tree> workloads) {
+  public static List<Problem> in(List<JsonObject> workloads) {
     Map<String, Problem> found = new LinkedHashMap<>();
-    for (Tree workload : workloads) {
+    for (JsonObject workload : workloads) {
       program(workload)
           .ifPresent(program -> found.putIfAbsent(program, warning(program, workload)));
     }
     return List.copyOf(found.values());
   }
 
-  private static Problem warning(String program, Tree workload) {
+  private static Problem warning(String program, JsonObject workload) {
     return Problem.warning(
         ProblemCode.OTHER_LOAD_BALANCER,
-        workload.at("metadata").text("namespace") + "/" + workload.at("metadata").text("name"),
+        Json.text(workload, "metadata", "namespace")
+            + "/"
+            + Json.text(workload, "metadata", "name"),
         program + " runs as well: both would assign addresses to the same Services",
         program.startsWith("K3s")
             ? "start the K3s servers with --disable=servicelb"
             : "remove it, or let one of the two serve a spec.loadBalancerClass of its own");
   }
 
-  private static Optional<String> program(Tree workload) {
+  private static Optional<String> program(JsonObject workload) {
     // Herald's own images may be in a registry's directory that is named after its predecessor.
     return containers(workload)
-        .filter(container -> !container.text("image").matches("(.*/)?herald(-frr)?[:@].*"))
+        .filter(container -> !Json.text(container, "image").matches("(.*/)?herald(-frr)?[:@].*"))
         .flatMap(
             container ->
                 IMAGES.entrySet().stream()
-                    .filter(entry -> container.text("image").contains(entry.getKey()))
+                    .filter(entry -> Json.text(container, "image").contains(entry.getKey()))
                     .map(Map.Entry::getValue)
                     .filter(name -> !name.equals("kube-vip") || servesServices(container)))
         .findFirst();
   }
 
   /** Returns the containers of a pod or of a workload's template. */
-  private static Stream<Tree> containers(Tree workload) {
+  private static Stream<JsonObject> containers(JsonObject workload) {
     return Stream.concat(
-        workload.at("spec").objects("containers").stream(),
-        workload.at("spec", "template", "spec").objects("containers").stream());
+        Json.objects(workload, "spec", "containers").stream(),
+        Json.objects(workload, "spec", "template", "spec", "containers").stream());
   }
 
   /**
    * Returns whether a kube-vip container is configured to serve Services. Many clusters run
    * kube-vip only for the control plane's address, which does not conflict with Herald.
    */
-  private static boolean servesServices(Tree container) {
-    return container.texts("args").contains("--services")
-        || container.objects("env").stream()
+  private static boolean servesServices(JsonObject container) {
+    return Json.texts(container, "args").contains("--services")
+        || Json.objects(container, "env").stream()
             .anyMatch(
                 variable ->
-                    variable.text("name").equals("svc_enable")
-                        && variable.text("value").equals("true"));
+                    Json.text(variable, "name").equals("svc_enable")
+                        && Json.text(variable, "value").equals("true"));
   }
 }

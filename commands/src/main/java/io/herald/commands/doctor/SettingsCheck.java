@@ -1,7 +1,6 @@
 package io.herald.commands.doctor;
 
 import com.google.gson.JsonObject;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
@@ -18,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,25 +44,26 @@ public final class SettingsCheck {
   private static final Map<String, String> POD_VARIABLES =
       Map.of("HERALD_NODE_NAME", "node", "HERALD_NETWORK_HOST", "192.0.2.1");
 
-  private final Tree container;
+  private final JsonObject container;
   private final Map<String, String> settings;
-  private final List<Tree> roles;
+  private final List<JsonObject> roles;
   private final String about;
   private final List<Problem> findings = new ArrayList<>();
 
-  private SettingsCheck(Tree daemonSet, Tree configMap, List<Tree> roles) {
-    container = container(daemonSet.at("spec", "template", "spec"));
-    Tree data = configMap.at("data");
-    settings = data.fields().keySet().stream().collect(Collectors.toMap(name -> name, data::text));
+  private SettingsCheck(JsonObject daemonSet, JsonObject configMap, List<JsonObject> roles) {
+    container = container(Json.child(daemonSet, "spec", "template", "spec"));
+    JsonObject data = Json.child(configMap, "data");
+    settings = Json.map(data);
     this.roles = roles;
-    about = "ConfigMap " + configMap.at("metadata").text("name");
+    about = "ConfigMap " + Json.text(configMap, "metadata", "name");
   }
 
   /**
    * Returns the problems of the settings in {@code configMap}, given the speakers' DaemonSet and
    * the Roles in Herald's namespace.
    */
-  public static List<Problem> findings(Tree daemonSet, Tree configMap, List<Tree> roles) {
+  public static List<Problem> findings(
+      JsonObject daemonSet, JsonObject configMap, List<JsonObject> roles) {
     SettingsCheck check = new SettingsCheck(daemonSet, configMap, roles);
     check.names();
     check.values();
@@ -78,30 +77,32 @@ public final class SettingsCheck {
     findings.add(Problem.error(ProblemCode.INVALID_SETTING, about, reason, fix));
   }
 
-  private static Tree container(Tree podSpec) {
-    return podSpec.objects("containers").stream()
-        .filter(container -> container.text("name").equals("speaker"))
+  private static JsonObject container(JsonObject podSpec) {
+    return Json.objects(podSpec, "containers").stream()
+        .filter(container -> Json.text(container, "name").equals("speaker"))
         .findFirst()
-        .orElse(Tree.EMPTY);
+        .orElse(new JsonObject());
   }
 
   /**
    * Returns the name of the first ConfigMap in the {@code envFrom} of the DaemonSet's speaker
    * container.
    */
-  public static Optional<String> source(Tree daemonSet) {
-    return sourceInPod(daemonSet.at("spec", "template", "spec"));
+  public static Optional<String> source(JsonObject daemonSet) {
+    return sourceInPod(Json.child(daemonSet, "spec", "template", "spec"));
   }
 
   /** Returns the names of the variables that a pod's spec sets for the speaker. */
-  public static List<String> variablesInPod(Tree podSpec) {
-    return container(podSpec).objects("env").stream().map(entry -> entry.text("name")).toList();
+  public static List<String> variablesInPod(JsonObject podSpec) {
+    return Json.objects(container(podSpec), "env").stream()
+        .map(entry -> Json.text(entry, "name"))
+        .toList();
   }
 
   /** Returns the name of the first ConfigMap in the {@code envFrom} of a pod's speaker. */
-  public static Optional<String> sourceInPod(Tree podSpec) {
-    return container(podSpec).objects("envFrom").stream()
-        .map(from -> from.at("configMapRef").text("name"))
+  public static Optional<String> sourceInPod(JsonObject podSpec) {
+    return Json.objects(container(podSpec), "envFrom").stream()
+        .map(from -> Json.text(from, "configMapRef", "name"))
         .filter(name -> !name.isEmpty())
         .findFirst();
   }
@@ -146,8 +147,8 @@ public final class SettingsCheck {
   }
 
   private void overridden() {
-    container.objects("env").stream()
-        .map(variable -> variable.text("name"))
+    Json.objects(container, "env").stream()
+        .map(variable -> Json.text(variable, "name"))
         .filter(settings::containsKey)
         .forEach(
             name ->
@@ -158,9 +159,9 @@ public final class SettingsCheck {
 
   private void port() {
     @Nullable String configured = settings.get(PORT);
-    container.objects("ports").stream()
-        .filter(port -> port.text("name").equals("management"))
-        .map(port -> String.valueOf(port.number("containerPort")))
+    Json.objects(container, "ports").stream()
+        .filter(port -> Json.text(port, "name").equals("management"))
+        .map(port -> String.valueOf(Json.number(port, "containerPort")))
         .filter(port -> configured != null && !port.equals(configured))
         .forEach(
             port ->
@@ -185,10 +186,10 @@ public final class SettingsCheck {
 
   private boolean isGranted(String resource, String name) {
     return roles.stream()
-        .flatMap(role -> role.objects("rules").stream())
-        .filter(rule -> rule.texts("resources").contains(resource))
-        .filter(rule -> !Collections.disjoint(List.of("get", "list"), rule.texts("verbs")))
-        .map(rule -> Set.copyOf(rule.texts("resourceNames")))
+        .flatMap(role -> Json.objects(role, "rules").stream())
+        .filter(rule -> Json.texts(rule, "resources").contains(resource))
+        .filter(rule -> !Collections.disjoint(List.of("get", "list"), Json.texts(rule, "verbs")))
+        .map(rule -> Set.copyOf(Json.texts(rule, "resourceNames")))
         .anyMatch(names -> names.isEmpty() || names.contains(name));
   }
 
@@ -200,12 +201,12 @@ public final class SettingsCheck {
    * @param fromPod the variables that the pod sets itself, which the ConfigMap does not affect
    */
   public static Map<String, @Nullable String> changes(
-      JsonObject running, List<String> fromPod, Tree data) {
+      JsonObject running, List<String> fromPod, JsonObject data) {
     Map<String, @Nullable String> changes = new TreeMap<>();
     for (String variable : running.keySet()) {
       String value = running.get(variable).isJsonNull() ? null : Json.text(running, variable);
       if (!fromPod.contains(variable)
-          && !Objects.equals(value, data.has(variable) ? data.text(variable) : null)) {
+          && !Objects.equals(value, Json.has(data, variable) ? Json.text(data, variable) : null)) {
         changes.put(variable, value);
       }
     }
@@ -217,9 +218,10 @@ public final class SettingsCheck {
    *
    * @param running the variables that the speaker reports
    */
-  public static Optional<Problem> notApplied(Tree daemonSet, Tree configMap, JsonObject running) {
-    List<String> fromPod = variablesInPod(daemonSet.at("spec", "template", "spec"));
-    Set<String> variables = changes(running, fromPod, configMap.at("data")).keySet();
+  public static Optional<Problem> notApplied(
+      JsonObject daemonSet, JsonObject configMap, JsonObject running) {
+    List<String> fromPod = variablesInPod(Json.child(daemonSet, "spec", "template", "spec"));
+    Set<String> variables = changes(running, fromPod, Json.child(configMap, "data")).keySet();
     return variables.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -229,7 +231,7 @@ public final class SettingsCheck {
                 "the change of %s has no effect yet, because speakers read their settings only when they start"
                     .formatted(String.join(", ", variables)),
                 Fix.restart(
-                    daemonSet.at("metadata").text("namespace"),
-                    daemonSet.at("metadata").text("name"))));
+                    Json.text(daemonSet, "metadata", "namespace"),
+                    Json.text(daemonSet, "metadata", "name"))));
   }
 }

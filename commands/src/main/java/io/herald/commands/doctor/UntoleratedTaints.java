@@ -1,6 +1,7 @@
 package io.herald.commands.doctor;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -24,18 +25,19 @@ public final class UntoleratedTaints {
    * Collects the taints of {@code nodes}, which have no speaker, that the speakers' DaemonSet does
    * not tolerate.
    */
-  public UntoleratedTaints(List<Tree> nodes, Tree daemonSet) {
-    List<Tree> tolerations = daemonSet.at("spec", "template", "spec").objects("tolerations");
+  public UntoleratedTaints(List<JsonObject> nodes, JsonObject daemonSet) {
+    List<JsonObject> tolerations =
+        Json.objects(daemonSet, "spec", "template", "spec", "tolerations");
     keys =
         nodes.stream()
-            .flatMap(node -> node.at("spec").objects("taints").stream())
+            .flatMap(node -> Json.objects(node, "spec", "taints").stream())
             .filter(
                 taint ->
-                    !taint.text("effect").equals("PreferNoSchedule")
-                        && !taint.text("key").startsWith(CONDITION_PREFIX))
+                    !Json.text(taint, "effect").equals("PreferNoSchedule")
+                        && !Json.text(taint, "key").startsWith(CONDITION_PREFIX))
             .filter(
                 taint -> tolerations.stream().noneMatch(toleration -> tolerates(toleration, taint)))
-            .map(taint -> taint.text("key"))
+            .map(taint -> Json.text(taint, "key"))
             .distinct()
             .sorted()
             .limit(MAX_NAMED)
@@ -47,11 +49,11 @@ public final class UntoleratedTaints {
     return keys;
   }
 
-  private static boolean tolerates(Tree toleration, Tree taint) {
-    return List.of("", taint.text("key")).contains(toleration.text("key"))
-        && List.of("", taint.text("effect")).contains(toleration.text("effect"))
-        && (toleration.text("operator").equals("Exists")
-            || toleration.text("value").equals(taint.text("value")));
+  private static boolean tolerates(JsonObject toleration, JsonObject taint) {
+    return List.of("", Json.text(taint, "key")).contains(Json.text(toleration, "key"))
+        && List.of("", Json.text(taint, "effect")).contains(Json.text(toleration, "effect"))
+        && (Json.text(toleration, "operator").equals("Exists")
+            || Json.text(toleration, "value").equals(Json.text(taint, "value")));
   }
 
   /**

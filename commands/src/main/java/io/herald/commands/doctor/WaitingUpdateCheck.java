@@ -2,6 +2,7 @@ package io.herald.commands.doctor;
 
 import io.herald.commands.client.UpdateWithDownNodes;
 import io.herald.kubernetes.pods.PodList;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -56,6 +57,7 @@ final class WaitingUpdateCheck {
                     installer.map(command -> "run " + command + ", or ").orElse("")
                         + "replace the outdated pods one at a time: run kubectl -n %s delete pod %s, and run kubectl herald doctor again when the new pod is ready"
                             .formatted(
-                                update.daemonSet().at("metadata").text("namespace"), pod.name())));
+                                Json.text(update.daemonSet(), "metadata", "namespace"),
+                                pod.name())));
   }
 }

@@ -3,6 +3,7 @@ package io.herald.commands.explain;
 import io.herald.commands.client.HeraldClient;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.model.json.Json;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.AllocatorSection;
 import io.herald.view.Speakers;
@@ -44,10 +45,10 @@ public record AddressHistory(String since, String from, String reason) {
       String path = "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/servicel2statuses";
       var selector = Map.of("labelSelector", "metallb.io/service-name=" + service.name());
       return cluster.list(path, selector).stream()
-          .filter(object -> object.at("status").text("serviceName").equals(service.name()))
+          .filter(object -> Json.text(object, "status", "serviceName").equals(service.name()))
           .filter(
-              object -> object.at("status").text("serviceNamespace").equals(service.namespace()))
-          .map(object -> object.at("metadata").text("creationTimestamp"))
+              object -> Json.text(object, "status", "serviceNamespace").equals(service.namespace()))
+          .map(object -> Json.text(object, "metadata", "creationTimestamp"))
           .max(Comparator.naturalOrder())
           .map(time -> new AddressHistory(time, "", ""))
           .orElse(UNKNOWN);

@@ -1,9 +1,10 @@
 package io.herald.commands.explain;
 
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.watch.StoredCluster;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.snapshot.Exposure;
 import io.herald.placement.owners.Unannounced;
@@ -32,18 +33,18 @@ public final class ConnectionHints {
    *
    * @param accepting the TCP ports that have just accepted a connection, and so need no hint
    */
-  public static List<String> read(ClusterAccess cluster, Tree service, Set<Long> accepting) {
-    Tree selector = service.at("spec", "selector");
-    List<Tree> pods = List.of();
-    if (!selector.fields().isEmpty()) {
+  public static List<String> read(ClusterAccess cluster, JsonObject service, Set<Long> accepting) {
+    JsonObject selector = Json.child(service, "spec", "selector");
+    List<JsonObject> pods = List.of();
+    if (!selector.isEmpty()) {
       try {
         pods =
             cluster.list(
-                "/api/v1/namespaces/" + service.at("metadata").text("namespace") + "/pods",
+                "/api/v1/namespaces/" + Json.text(service, "metadata", "namespace") + "/pods",
                 Map.of(
                     "labelSelector",
-                    selector.fields().keySet().stream()
-                        .map(key -> key + "=" + selector.text(key))
+                    selector.keySet().stream()
+                        .map(key -> key + "=" + Json.text(selector, key))
                         .collect(Collectors.joining(","))));
       } catch (AccessException e) {
         // Continue without the pods if they cannot be listed. The hint about source ranges does not
@@ -53,9 +54,9 @@ public final class ConnectionHints {
     return of(service, pods, accepting);
   }
 
-  static List<String> of(Tree service, List<Tree> pods, Set<Long> accepting) {
+  static List<String> of(JsonObject service, List<JsonObject> pods, Set<Long> accepting) {
     List<String> hints = new ArrayList<>();
-    List<Tree> ports = pods.isEmpty() ? List.of() : service.at("spec").objects("ports");
+    List<JsonObject> ports = pods.isEmpty() ? List.of() : Json.objects(service, "spec", "ports");
     Set<DeclaredPort> declared =
         pods.stream().flatMap(ConnectionHints::declared).collect(Collectors.toSet());
     Set<DeclaredPort> probed =
@@ -64,14 +65,14 @@ public final class ConnectionHints {
             .flatMap(ConnectionHints::probed)
             .collect(Collectors.toSet());
     for (int i = 0; i < ports.size(); i++) {
-      Tree port = ports.get(i);
+      JsonObject port = ports.get(i);
       // A container's probe shows that its own port is open, and says nothing about the others.
-      if (!(protocol(port).equals(TCP) && accepting.contains(port.number("port")))
+      if (!(protocol(port).equals(TCP) && accepting.contains((long) Json.number(port, "port")))
           && !probed.contains(new DeclaredPort(protocol(port), target(port), ""))) {
         ofPort(port, "spec.ports[" + i + "].targetPort", declared).ifPresent(hints::add);
       }
     }
-    Exposure exposure = StoredCluster.service(service.json()).exposure();
+    Exposure exposure = StoredCluster.service(service).exposure();
     if (exposure.restricted()) {
       hints.add(
           "Only clients in %s can connect. If yours times out, add its address to spec.loadBalancerSourceRanges."
@@ -87,7 +88,7 @@ public final class ConnectionHints {
     }
   }
 
-  private static Optional<String> ofPort(Tree port, String field, Set<DeclaredPort> all) {
+  private static Optional<String> ofPort(JsonObject port, String field, Set<DeclaredPort> all) {
     String target = target(port);
     List<DeclaredPort> declared =
         all.stream().filter(other -> other.protocol().equals(protocol(port))).toList();
@@ -98,7 +99,7 @@ public final class ConnectionHints {
       return Optional.of(
           "Port %s uses %s, but the pods declare port %s only for another protocol. If clients get no answer, correct %s."
               .formatted(
-                  port.text("port"),
+                  Json.text(port, "port"),
                   protocol(port),
                   target,
                   field.replace("targetPort", "protocol")));
@@ -106,7 +107,7 @@ public final class ConnectionHints {
     // Give no hint if the pods declare the target port. Pods need not declare any ports, so if they
     // have none of this protocol, give a hint only if targetPort differs from port.
     if (declared.isEmpty()
-        ? target.equals(port.text("port"))
+        ? target.equals(Json.text(port, "port"))
         : declared.stream().anyMatch(other -> other.has(target))) {
       return Optional.empty();
     }
@@ -114,7 +115,7 @@ public final class ConnectionHints {
     return Optional.of(
         "Port %s leads to the pods' port %s, %s. If connections are refused, correct %s."
             .formatted(
-                port.text("port"),
+                Json.text(port, "port"),
                 target,
                 numbers.isEmpty()
                     ? "which they do not declare"
@@ -122,34 +123,35 @@ public final class ConnectionHints {
                 field));
   }
 
-  private static String target(Tree port) {
-    return port.has("targetPort") ? port.text("targetPort") : port.text("port");
+  private static String target(JsonObject port) {
+    return Json.has(port, "targetPort") ? Json.text(port, "targetPort") : Json.text(port, "port");
   }
 
-  private static Stream<Tree> containers(Tree pod) {
+  private static Stream<JsonObject> containers(JsonObject pod) {
     return Stream.of("containers", "initContainers")
-        .flatMap(list -> pod.at("spec").objects(list).stream());
+        .flatMap(list -> Json.objects(pod, "spec", list).stream());
   }
 
-  private static Stream<DeclaredPort> declared(Tree pod) {
+  private static Stream<DeclaredPort> declared(JsonObject pod) {
     return containers(pod)
-        .flatMap(container -> container.objects("ports").stream())
+        .flatMap(container -> Json.objects(container, "ports").stream())
         .map(
             port ->
-                new DeclaredPort(protocol(port), port.text("containerPort"), port.text("name")));
+                new DeclaredPort(
+                    protocol(port), Json.text(port, "containerPort"), Json.text(port, "name")));
   }
 
-  private static Stream<DeclaredPort> probed(Tree container) {
+  private static Stream<DeclaredPort> probed(JsonObject container) {
     return Stream.of("readinessProbe", "livenessProbe", "startupProbe")
         .flatMap(
             probe ->
                 Stream.of("httpGet", "tcpSocket", "grpc")
-                    .map(action -> container.at(probe, action).number("port")))
+                    .map(action -> Json.number(container, probe, action, "port")))
         .filter(number -> number > 0)
         .map(number -> new DeclaredPort(TCP, number.toString(), ""));
   }
 
-  private static String protocol(Tree port) {
-    return port.has("protocol") ? port.text("protocol") : TCP;
+  private static String protocol(JsonObject port) {
+    return Json.has(port, "protocol") ? Json.text(port, "protocol") : TCP;
   }
 }

@@ -1,8 +1,9 @@
 package io.herald.commands.explain;
 
+import com.google.gson.JsonObject;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.commands.report.FixAdvice;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.Fix;
@@ -109,10 +110,10 @@ public record Diagnosis(String cause, String message, Fix remedy) {
   }
 
   /** Returns a hint if the Service has spec.externalIPs that Herald does not announce. */
-  public static Optional<String> ofExternalIps(Tree service) {
-    List<String> own = service.at("spec").texts("externalIPs");
+  public static Optional<String> ofExternalIps(JsonObject service) {
+    List<String> own = Json.texts(service, "spec", "externalIPs");
     String annotation =
-        service.at("metadata").at("annotations").text(ServiceAnnotation.ANNOUNCE_FOREIGN.key());
+        Json.text(service, "metadata", "annotations", ServiceAnnotation.ANNOUNCE_FOREIGN.key());
     return own.isEmpty() || annotation.equalsIgnoreCase("true")
         ? Optional.empty()
         : Optional.of(

@@ -1,5 +1,6 @@
 package io.herald.commands.explain;
 
+import com.google.gson.JsonObject;
 import io.herald.allocator.explain.AddressesAnswer;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.commands.cli.Output;
@@ -17,7 +18,6 @@ import io.herald.commands.report.ReturnPaths;
 import io.herald.commands.report.SpreadShares;
 import io.herald.commands.report.TakeoverNotes;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.net.IpAddress;
@@ -123,8 +123,8 @@ public final class ExplainCommand extends ClusterSubcommand {
 
   private int explain(ServiceKey key, HeraldClient client, Speakers speakers, ProgressLine progress)
       throws IOException {
-    Tree object = read(client, key);
-    Service written = StoredCluster.service(object.json());
+    JsonObject object = read(client, key);
+    Service written = StoredCluster.service(object);
     ServiceAnswer decision =
         client.allocator(speakers, progress::note).service(key, written.resourceVersion()::equals);
     Diagnosis announcement = Diagnosis.of(written, decision, speakers);
@@ -253,7 +253,7 @@ public final class ExplainCommand extends ClusterSubcommand {
     }
   }
 
-  private static Tree read(HeraldClient client, ServiceKey key) throws IOException {
+  private static JsonObject read(HeraldClient client, ServiceKey key) throws IOException {
     try {
       return client
           .cluster()

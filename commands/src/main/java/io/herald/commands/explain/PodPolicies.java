@@ -1,8 +1,9 @@
 package io.herald.commands.explain;
 
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,17 +34,18 @@ final class PodPolicies {
   private PodPolicies() {}
 
   /** Returns a clause that names such a policy, or says that one cannot be ruled out. */
-  static Optional<String> find(ClusterAccess cluster, Tree service) {
-    String namespace = service.at("metadata").text("namespace");
+  static Optional<String> find(ClusterAccess cluster, JsonObject service) {
+    String namespace = Json.text(service, "metadata", "namespace");
     try {
-      Optional<Tree> own =
+      Optional<JsonObject> own =
           cluster
               .list("/apis/networking.k8s.io/v1/namespaces/" + namespace + "/networkpolicies")
               .stream()
               .filter(policy -> mayFilter(policy, service))
               .findFirst();
       if (own.isPresent()) {
-        return Optional.of("the NetworkPolicy " + own.get().at("metadata").text("name") + EFFECT);
+        return Optional.of(
+            "the NetworkPolicy " + Json.text(own.get(), "metadata", "name") + EFFECT);
       }
       for (Resource resource : OTHERS) {
         if (exists(cluster, resource, namespace)) {
@@ -57,25 +59,25 @@ final class PodPolicies {
   }
 
   /** Returns false if a NetworkPolicy concerns only egress, or selects other pods for certain. */
-  private static boolean mayFilter(Tree policy, Tree service) {
-    List<String> types = policy.at("spec").texts("policyTypes");
-    Tree required = policy.at("spec", "podSelector", "matchLabels");
-    Tree labels = service.at("spec", "selector");
+  private static boolean mayFilter(JsonObject policy, JsonObject service) {
+    List<String> types = Json.texts(policy, "spec", "policyTypes");
+    JsonObject required = Json.child(policy, "spec", "podSelector", "matchLabels");
+    JsonObject labels = Json.child(service, "spec", "selector");
     return (types.isEmpty() || types.contains("Ingress"))
-        && required.fields().keySet().stream()
+        && required.keySet().stream()
             .filter(labels::has)
-            .allMatch(key -> labels.text(key).equals(required.text(key)));
+            .allMatch(key -> Json.text(labels, key).equals(Json.text(required, key)));
   }
 
   /** Returns whether there is an object of a resource in the namespace, or for the cluster. */
   private static boolean exists(ClusterAccess cluster, Resource resource, String namespace)
       throws AccessException {
-    Tree group = cluster.find("/apis/" + resource.group()).orElse(Tree.EMPTY);
-    for (Tree version : group.objects("versions")) {
-      String path = "/apis/" + version.text("groupVersion") + "/" + resource.name();
+    JsonObject group = cluster.find("/apis/" + resource.group()).orElse(new JsonObject());
+    for (JsonObject version : Json.objects(group, "versions")) {
+      String path = "/apis/" + Json.text(version, "groupVersion") + "/" + resource.name();
       if (cluster.find(path).stream()
-          .flatMap(list -> list.objects("items").stream())
-          .map(policy -> policy.at("metadata").text("namespace"))
+          .flatMap(list -> Json.objects(list, "items").stream())
+          .map(policy -> Json.text(policy, "metadata", "namespace"))
           .anyMatch(List.of("", namespace)::contains)) {
         return true;
       }

@@ -1,7 +1,7 @@
 package io.herald.commands.explain;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.client.HeraldClient;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -30,7 +30,8 @@ record TestedAddresses(List<TestedAddress> all) {
    *
    * @param object the Service as the API server has it
    */
-  static TestedAddresses run(Service service, Tree object, HeraldClient client, Speakers speakers)
+  static TestedAddresses run(
+      Service service, JsonObject object, HeraldClient client, Speakers speakers)
       throws IOException {
     List<TestedAddress> tested = ask(service, client, speakers);
     Optional<String> policy =

@@ -1,8 +1,8 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,28 +41,29 @@ final class AdmissionCheck {
    * @param namespace an existing namespace in which to try the pod
    * @param account an existing ServiceAccount of that namespace
    */
-  Optional<String> refusal(Tree daemonSet, String namespace, String account) throws IOException {
+  Optional<String> refusal(JsonObject daemonSet, String namespace, String account)
+      throws IOException {
     failure = Optional.empty();
-    if (namespace.equals(daemonSet.at("metadata").text("namespace"))) {
+    if (namespace.equals(Json.text(daemonSet, "metadata", "namespace"))) {
       Optional<String> refusal = dryRun("apply", daemonSet);
       if (refusal.isPresent()) {
         return refusal;
       }
     }
-    Tree template = daemonSet.at("spec", "template");
-    Map<String, Object> spec = new HashMap<>(template.at("spec").fields());
-    spec.put("serviceAccountName", account);
+    JsonObject template = Json.child(daemonSet, "spec", "template");
+    JsonObject spec = Json.child(template, "spec").deepCopy();
+    spec.addProperty("serviceAccountName", account);
     Map<String, Object> metadata =
         Map.of(
             "generateName",
-            daemonSet.at("metadata").text("name") + "-",
+            Json.text(daemonSet, "metadata", "name") + "-",
             "namespace",
             namespace,
             "labels",
-            template.at("metadata", "labels").fields());
+            Json.child(template, "metadata", "labels"));
     return dryRun(
         "create",
-        new Tree(Map.of("apiVersion", "v1", "kind", "Pod", "metadata", metadata, "spec", spec)));
+        Json.object(Map.of("apiVersion", "v1", "kind", "Pod", "metadata", metadata, "spec", spec)));
   }
 
   /** Returns what the last call of {@link #refusal} could not check, and why. */
@@ -70,7 +71,7 @@ final class AdmissionCheck {
     return failure.map(error -> "whether the cluster admits the speakers' pods: " + error);
   }
 
-  private Optional<String> dryRun(String verb, Tree object) throws IOException {
+  private Optional<String> dryRun(String verb, JsonObject object) throws IOException {
     KubectlRunner.Result result =
         kubectl.run(verb, "--dry-run=server", "-f", kubectl.file(List.of(object)));
     if (result.status() == 0) {

@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import io.herald.commands.doctor.CiliumConfigMap;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import java.util.ArrayList;
@@ -36,17 +35,17 @@ record ClusterFacts(
     String version,
     boolean openShift,
     String namespace,
-    Optional<Tree> namespaceObject,
-    List<Tree> speakers,
-    List<Tree> workloads,
-    List<Tree> nodes,
+    Optional<JsonObject> namespaceObject,
+    List<JsonObject> speakers,
+    List<JsonObject> workloads,
+    List<JsonObject> nodes,
     Set<String> speakerNodes,
     List<String> webhooks,
     String kubeProxyConfig,
     CiliumConfigMap cilium,
-    List<Tree> pools,
+    List<JsonObject> pools,
     boolean hasConfigMap,
-    Tree settings,
+    JsonObject settings,
     List<String> finalizedServices) {
 
   static final String CLEANUP_FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
@@ -69,23 +68,24 @@ record ClusterFacts(
         CiliumConfigMap.UNKNOWN,
         List.of(),
         false,
-        Tree.EMPTY,
+        new JsonObject(),
         List.of());
   }
 
   static ClusterFacts read(ClusterAccess cluster, String version, @Nullable String givenNamespace)
       throws AccessException {
-    List<Tree> workloads = new ArrayList<>(cluster.list("/apis/apps/v1/daemonsets"));
-    List<Tree> speakers =
+    List<JsonObject> workloads = new ArrayList<>(cluster.list("/apis/apps/v1/daemonsets"));
+    List<JsonObject> speakers =
         workloads.stream()
             .filter(
-                set -> set.at("metadata", "labels").text("app.kubernetes.io/name").equals("herald"))
+                set ->
+                    Json.text(set, "metadata", "labels", "app.kubernetes.io/name").equals("herald"))
             .toList();
     workloads.addAll(cluster.list("/apis/apps/v1/deployments"));
     String namespace =
         Stream.concat(
                 Stream.ofNullable(givenNamespace),
-                speakers.stream().map(set -> set.at("metadata").text("namespace")))
+                speakers.stream().map(set -> Json.text(set, "metadata", "namespace")))
             .findFirst()
             .orElse(ManifestRenderer.DEFAULT_NAMESPACE);
     String core = "/api/v1/namespaces/" + namespace;
@@ -98,32 +98,34 @@ record ClusterFacts(
         workloads,
         cluster.list("/api/v1/nodes"),
         cluster.list(core + "/pods", Map.of("labelSelector", SpeakerPod.LABELS)).stream()
-            .map(pod -> pod.at("spec").text("nodeName"))
+            .map(pod -> Json.text(pod, "spec", "nodeName"))
             .collect(Collectors.toSet()),
         cluster.list(ADMISSION + "/validatingwebhookconfigurations").stream()
-            .map(webhook -> webhook.at("metadata").text("name"))
+            .map(webhook -> Json.text(webhook, "metadata", "name"))
             .toList(),
         kubeProxyConfig(cluster),
         CiliumConfigMap.read(cluster, workloads),
-        cluster
-            .find("/apis/metallb.io/v1beta1/namespaces/" + namespace + "/ipaddresspools")
-            .orElse(Tree.EMPTY)
-            .objects("items"),
+        Json.objects(
+            cluster
+                .find("/apis/metallb.io/v1beta1/namespaces/" + namespace + "/ipaddresspools")
+                .orElse(new JsonObject()),
+            "items"),
         cluster.find(core + "/configmaps/config").isPresent(),
-        cluster.find(core + "/configmaps/herald-settings").orElse(Tree.EMPTY).at("data"),
+        Json.child(
+            cluster.find(core + "/configmaps/herald-settings").orElse(new JsonObject()), "data"),
         finalizedServices(cluster));
   }
 
   /** Returns the speakers' DaemonSet, if Herald is installed. */
-  Optional<Tree> installed() {
+  Optional<JsonObject> installed() {
     return speakers.stream().findFirst();
   }
 
   /** Returns FRR's DaemonSet, if it exists. */
-  Optional<Tree> installedFrr() {
+  Optional<JsonObject> installedFrr() {
     return workloads.stream()
-        .filter(set -> set.at("metadata").text("namespace").equals(namespace))
-        .filter(set -> set.at("metadata").text("name").equals(Workload.FRR.objectName))
+        .filter(set -> Json.text(set, "metadata", "namespace").equals(namespace))
+        .filter(set -> Json.text(set, "metadata", "name").equals(Workload.FRR.objectName))
         .findFirst();
   }
 
@@ -131,10 +133,11 @@ record ClusterFacts(
   boolean needsEbpf() {
     boolean hasCilium =
         cilium.exists()
-            || workloads.stream().anyMatch(set -> set.at("metadata").text("name").equals("cilium"));
+            || workloads.stream()
+                .anyMatch(set -> Json.text(set, "metadata", "name").equals("cilium"));
     return (hasCilium && !cilium.leavesServicesToKubeProxy())
         || nodes.stream()
-            .anyMatch(node -> node.at("status", "nodeInfo").text("osImage").startsWith("Talos"));
+            .anyMatch(node -> Json.text(node, "status", "nodeInfo", "osImage").startsWith("Talos"));
   }
 
   boolean hasAddresses() {
@@ -143,8 +146,11 @@ record ClusterFacts(
 
   private static String kubeProxyConfig(ClusterAccess cluster) {
     try {
-      Tree data = cluster.get("/api/v1/namespaces/kube-system/configmaps/kube-proxy").at("data");
-      return data.fields().keySet().stream().map(data::text).collect(Collectors.joining("\n"));
+      JsonObject data =
+          Json.child(cluster.get("/api/v1/namespaces/kube-system/configmaps/kube-proxy"), "data");
+      return data.keySet().stream()
+          .map(key -> Json.text(data, key))
+          .collect(Collectors.joining("\n"));
     } catch (AccessException e) {
       // InstallChecks reports that kube-proxy's mode was not checked.
       return "";

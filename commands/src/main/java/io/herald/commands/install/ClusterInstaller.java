@@ -8,7 +8,7 @@ import io.herald.commands.doctor.CiliumPoolsCheck;
 import io.herald.commands.undo.WorkingRevision;
 import io.herald.kubernetes.AllocatorAccess;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Instant;
@@ -88,7 +88,7 @@ final class ClusterInstaller {
    * @throws InstallException if a check or the installation has failed
    */
   void run() throws IOException {
-    List<Tree> restorable = new ArrayList<>(plan.supportingObjects());
+    List<JsonObject> restorable = new ArrayList<>(plan.supportingObjects());
     if (facts.installedFrr().isPresent()) {
       plan.frr().ifPresent(frr -> restorable.add(frr.edited().daemonSet()));
     }
@@ -158,17 +158,17 @@ final class ClusterInstaller {
     if (plan.frr().isEmpty()) {
       return false;
     }
-    Tree before = facts.installedFrr().orElse(Tree.EMPTY);
-    Tree now = client.cluster().get(Workload.FRR.path(facts.namespace()));
-    return !now.at("spec", "template").equals(before.at("spec", "template"))
-        || before.at("status").number("updatedNumberScheduled")
-            < before.at("status").number("desiredNumberScheduled");
+    JsonObject before = facts.installedFrr().orElse(new JsonObject());
+    JsonObject now = client.cluster().get(Workload.FRR.path(facts.namespace()));
+    return !Json.child(now, "spec", "template").equals(Json.child(before, "spec", "template"))
+        || Json.number(before, "status", "updatedNumberScheduled")
+            < Json.number(before, "status", "desiredNumberScheduled");
   }
 
   /** Runs every check, and returns whether the test of admission was conclusive. */
   private boolean check(InstallFindings findings, SavedObjects saved) throws IOException {
     new InstallChecks(facts, findings).run(options, plan.features(), source, plan.daemonSet());
-    String loadBalancerClass = facts.settings().text("HERALD_SERVICES_LOAD_BALANCER_CLASS");
+    String loadBalancerClass = Json.text(facts.settings(), "HERALD_SERVICES_LOAD_BALANCER_CLASS");
     CiliumPoolsCheck.findings(
             client.cluster(), facts.cilium(), loadBalancerClass, findings::skipped)
         .forEach(
@@ -205,12 +205,13 @@ final class ClusterInstaller {
     return checkAdmission(findings);
   }
 
-  private static void nameOverwrittenEdits(InstallFindings findings, Tree manifest, Tree live) {
-    JsonObject typed = live.json();
+  private static void nameOverwrittenEdits(
+      InstallFindings findings, JsonObject manifest, JsonObject live) {
+    JsonObject typed = live.deepCopy();
     // The items of a list from the API server lack these two fields.
     Stream.of("apiVersion", "kind")
-        .forEach(field -> typed.addProperty(field, manifest.text(field)));
-    List<String> paths = OperatorEdits.overwritten(manifest, Tree.of(typed));
+        .forEach(field -> typed.addProperty(field, Json.text(manifest, field)));
+    List<String> paths = OperatorEdits.overwritten(manifest, typed);
     if (!paths.isEmpty()) {
       findings.warning(
           "installing overwrites your edits of "
@@ -334,7 +335,7 @@ final class ClusterInstaller {
             + AGAIN
             + " to finish";
     for (SavedObjects.Saved object : saved.all()) {
-      writer.repairRecord(object.before().orElse(Tree.EMPTY), object.manifest());
+      writer.repairRecord(object.before().orElse(new JsonObject()), object.manifest());
     }
     Optional<List<String>> deniedBefore = upgrade ? deniedPermissions() : Optional.empty();
     writer.apply(plan.prerequisites());
@@ -350,7 +351,7 @@ final class ClusterInstaller {
             + AGAIN
             + " to finish"
             + (upgrade ? ". If the update stops, " + UNDO : "");
-    Tree daemonSet = writer.merged(plan, upgrade);
+    JsonObject daemonSet = writer.merged(plan, upgrade);
     if (upgrade && options.force && SettingsRestart.isNeeded(client, facts)) {
       print.accept("restarting the speakers, because their settings have changed");
       daemonSet = SettingsRestart.addTo(daemonSet, Instant.now());
@@ -363,7 +364,7 @@ final class ClusterInstaller {
     }
     writer.store(daemonSet, upgrade);
     writer.verify(plan);
-    for (List<Tree> group : plan.policies()) {
+    for (List<JsonObject> group : plan.policies()) {
       writer.apply(group);
     }
 
@@ -447,7 +448,7 @@ final class ClusterInstaller {
     print.accept("restoring the previous speakers");
     try {
       working.orElseThrow().restore(false, line -> print.accept("  " + line));
-      Tree before = facts.installed().orElseThrow();
+      JsonObject before = facts.installed().orElseThrow();
       client
           .cluster()
           .patch(
@@ -465,9 +466,9 @@ final class ClusterInstaller {
   }
 
   /** Returns a merge patch that sets the update strategy of {@code daemonSet}. */
-  private static Map<String, @Nullable Object> updateStrategy(Tree daemonSet) {
+  private static Map<String, @Nullable Object> updateStrategy(JsonObject daemonSet) {
     Map<String, @Nullable Object> strategy =
-        new HashMap<>(daemonSet.at("spec", "updateStrategy").fields());
+        new HashMap<>(Json.toMap(Json.child(daemonSet, "spec", "updateStrategy")));
     strategy.putIfAbsent("rollingUpdate", null);
     return strategy;
   }

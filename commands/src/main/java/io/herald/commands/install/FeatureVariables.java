@@ -1,7 +1,8 @@
 package io.herald.commands.install;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.client.InstallRecord;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.Set;
  * The environment variables with which the speaker's container turns its features on and off. They
  * override the ConfigMap {@code herald-settings}.
  */
-record FeatureVariables(List<Tree> env) {
+record FeatureVariables(List<JsonObject> env) {
 
   static final String SPREAD = "HERALD_SPREAD_ENABLED";
   static final String NODE_RULES = "HERALD_NODE_RULES_ENABLED";
@@ -24,11 +25,11 @@ record FeatureVariables(List<Tree> env) {
   /**
    * Reads only the speaker's container, because {@code kubectl set env} also changes the others.
    */
-  static FeatureVariables of(Tree daemonSet) {
+  static FeatureVariables of(JsonObject daemonSet) {
     return new FeatureVariables(
-        daemonSet.at("spec", "template", "spec").objects("containers").stream()
-            .filter(container -> container.text("name").equals("speaker"))
-            .flatMap(container -> container.objects("env").stream())
+        Json.objects(daemonSet, "spec", "template", "spec", "containers").stream()
+            .filter(container -> Json.text(container, "name").equals("speaker"))
+            .flatMap(container -> Json.objects(container, "env").stream())
             .toList());
   }
 
@@ -39,9 +40,9 @@ record FeatureVariables(List<Tree> env) {
    * @param settings the data of the ConfigMap {@code herald-settings}
    */
   static List<String> keptOff(
-      InstallOptions options, InstallFeatures features, Tree installed, Tree settings) {
+      InstallOptions options, InstallFeatures features, JsonObject installed, JsonObject settings) {
     FeatureVariables live = of(installed);
-    FeatureVariables applied = of(InstallRecord.manifest(installed).orElse(Tree.EMPTY));
+    FeatureVariables applied = of(InstallRecord.manifest(installed).orElse(new JsonObject()));
     List<String> names = new ArrayList<>();
     for (String name : List.of(SPREAD, NODE_RULES)) {
       boolean spread = name.equals(SPREAD);
@@ -52,7 +53,7 @@ record FeatureVariables(List<Tree> env) {
       // kubectl deletes only those variables that the last applied manifest has.
       boolean staysOn =
           (live.has(name) && !applied.has(name))
-              || (settings.has(name) && !FALSE.contains(settings.text(name)));
+              || (Json.has(settings, name) && !FALSE.contains(Json.text(settings, name)));
       if (!wanted && (live.isOff(name) || (refused && staysOn))) {
         names.add(name);
       }
@@ -72,18 +73,19 @@ record FeatureVariables(List<Tree> env) {
   }
 
   boolean isOff(String name) {
-    return find(name).filter(variable -> FALSE.contains(variable.text("value"))).isPresent();
+    return find(name).filter(variable -> FALSE.contains(Json.text(variable, "value"))).isPresent();
   }
 
   boolean isEmpty(String name) {
     return find(name)
-        .filter(variable -> variable.text("value").isEmpty() && !variable.has("valueFrom"))
+        .filter(
+            variable -> Json.text(variable, "value").isEmpty() && !Json.has(variable, "valueFrom"))
         .isPresent();
   }
 
-  private Optional<Tree> find(String name) {
+  private Optional<JsonObject> find(String name) {
     return env.stream()
-        .filter(variable -> variable.text("name").equals(name))
+        .filter(variable -> Json.text(variable, "name").equals(name))
         .reduce((earlier, later) -> later);
   }
 }

@@ -1,11 +1,12 @@
 package io.herald.commands.install;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.InstallRecord;
 import io.herald.commands.doctor.DoctorChecks;
 import io.herald.commands.doctor.OtherLoadBalancersCheck;
 import io.herald.commands.doctor.UntoleratedTaints;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,8 @@ final class InstallChecks {
    * --force} does not override this.
    */
   static void requireOneHerald(ClusterFacts facts) throws InstallException {
-    if (facts.namespaceObject().orElse(Tree.EMPTY).at("metadata").has("deletionTimestamp")) {
+    if (Json.has(
+        facts.namespaceObject().orElse(new JsonObject()), "metadata", "deletionTimestamp")) {
       throw new InstallException(
           "namespace "
               + facts.namespace()
@@ -60,7 +62,10 @@ final class InstallChecks {
 
   /** Runs all checks for the DaemonSet that would be applied. */
   void run(
-      InstallOptions options, InstallFeatures features, ManifestSource source, Tree daemonSet) {
+      InstallOptions options,
+      InstallFeatures features,
+      ManifestSource source,
+      JsonObject daemonSet) {
     version();
     origin();
     otherLoadBalancers();
@@ -76,14 +81,14 @@ final class InstallChecks {
         features.rules() != InstallFeatures.Rules.OFF,
         "--no-node-rules");
     if (facts.nodes().stream()
-        .anyMatch(node -> node.at("spec").text("providerID").startsWith("kind://"))) {
+        .anyMatch(node -> Json.text(node, "spec", "providerID").startsWith("kind://"))) {
       findings.warning(
           "with kind on Docker Desktop, only containers on kind's network reach a Service's address, and your workstation does not (docs/install.md#kind)");
     }
   }
 
   private void overridden(String variable, boolean on, String option) {
-    if (on && FeatureVariables.FALSE.contains(facts.settings().text(variable))) {
+    if (on && FeatureVariables.FALSE.contains(Json.text(facts.settings(), variable))) {
       findings.warning(
           "the DaemonSet overrides %s in ConfigMap herald-settings; to turn that feature off, use %s"
               .formatted(variable, option));
@@ -123,7 +128,7 @@ final class InstallChecks {
     // Service.
     List<String> k3s =
         facts.nodes().stream()
-            .map(node -> node.at("metadata", "annotations").text("k3s.io/node-args"))
+            .map(node -> Json.text(node, "metadata", "annotations", "k3s.io/node-args"))
             .filter(arguments -> arguments.startsWith("[\"server\""))
             .toList();
     if (!k3s.isEmpty() && k3s.stream().noneMatch(arguments -> arguments.contains("servicelb"))) {
@@ -196,7 +201,7 @@ final class InstallChecks {
                       "IPAddressPool "
                           + name(pool)
                           + ": "
-                          + String.join(" ", pool.at("spec").texts("addresses")));
+                          + String.join(" ", Json.texts(pool, "spec", "addresses")));
       findings.problem(
           "%s already has other addresses (%s); leave out the range or --dhcp, and edit them with kubectl"
               .formatted(
@@ -218,13 +223,13 @@ final class InstallChecks {
   }
 
   /** Checks that some nodes can run a speaker, and that they are not more than Herald supports. */
-  private void nodes(Tree daemonSet) {
-    Tree selector = daemonSet.at("spec", "template", "spec", "nodeSelector");
+  private void nodes(JsonObject daemonSet) {
+    JsonObject selector = Json.child(daemonSet, "spec", "template", "spec", "nodeSelector");
     Map<String, List<String>> tainted = new TreeMap<>();
     long free = 0;
-    for (Tree node : facts.nodes()) {
-      if (selector.fields().keySet().stream()
-          .allMatch(key -> label(node, key).equals(selector.text(key)))) {
+    for (JsonObject node : facts.nodes()) {
+      if (selector.keySet().stream()
+          .allMatch(key -> label(node, key).equals(Json.text(selector, key)))) {
         List<String> keys = new UntoleratedTaints(List.of(node), daemonSet).keys();
         keys.forEach(
             key -> tainted.computeIfAbsent(key, unused -> new ArrayList<>()).add(name(node)));
@@ -239,13 +244,13 @@ final class InstallChecks {
     if (free == 0 && !facts.nodes().isEmpty()) {
       findings.problem(
           "no node can run a speaker; tolerate the taints above, or correct the DaemonSet's nodeSelector "
-              + selector.fields());
+              + Json.toMap(selector));
     }
     // An installed DaemonSet counts its nodes itself, and also considers its affinity.
     long speakers =
         facts
             .installed()
-            .map(set -> set.at("status").number("desiredNumberScheduled"))
+            .map(set -> (long) Json.number(set, "status", "desiredNumberScheduled"))
             .orElse(free);
     if (speakers > DoctorChecks.MAX_SPEAKERS) {
       findings.warning(
@@ -262,15 +267,15 @@ final class InstallChecks {
         + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
   }
 
-  private static String label(Tree node, String key) {
-    return node.at("metadata", "labels").text(key);
+  private static String label(JsonObject node, String key) {
+    return Json.text(node, "metadata", "labels", key);
   }
 
-  private static String name(Tree object) {
-    return object.at("metadata").text("name");
+  private static String name(JsonObject object) {
+    return Json.text(object, "metadata", "name");
   }
 
-  private static String qualifiedName(Tree object) {
-    return object.at("metadata").text("namespace") + "/" + name(object);
+  private static String qualifiedName(JsonObject object) {
+    return Json.text(object, "metadata", "namespace") + "/" + name(object);
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.commands.install;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.check.CheckCommand;
 import io.herald.commands.cli.KubeconfigOptions;
 import io.herald.commands.cli.Subcommand;
@@ -7,9 +8,9 @@ import io.herald.commands.cli.Terminal;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.documents.TreeWriter;
+import io.herald.model.json.Json;
 import io.herald.view.Speakers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ public final class InstallCommand extends Subcommand {
   private ClusterFacts readFacts(Kubeconfig kubeconfig) throws IOException {
     boolean reached = false;
     try (ClusterAccess access = ClusterAccess.open(kubeconfig)) {
-      String version = access.get("/version").text("gitVersion");
+      String version = Json.text(access.get("/version"), "gitVersion");
       reached = true;
       say((options.export ? "reading" : "checking") + " the cluster at " + access.server());
       return ClusterFacts.read(access, version, options.namespace);
@@ -132,7 +133,7 @@ public final class InstallCommand extends Subcommand {
    * whose records would no longer match the objects.
    */
   private void refuseOtherTools(ClusterAccess access, ClusterFacts facts) throws IOException {
-    Tree daemonSet = facts.installed().orElse(Tree.EMPTY);
+    JsonObject daemonSet = facts.installed().orElse(new JsonObject());
     ManagingTool tool = ManagingTool.of(access, daemonSet);
     if (tool.usesHelm() || (tool.usesGit() && (options.check || !options.force))) {
       throw new InstallException(
@@ -145,7 +146,7 @@ public final class InstallCommand extends Subcommand {
 
   private void export(ClusterFacts facts, ManifestRenderer renderer) throws IOException {
     InstallPlan plan = InstallPlan.of(options, InstallFeatures.of(options, facts), facts, renderer);
-    out().print(TreeWriter.yamlDocuments(plan.allObjects().stream().map(Tree::fields).toList()));
+    out().print(TreeWriter.yamlDocuments(plan.allObjects().stream().map(Json::toMap).toList()));
     out().flush();
     if (!plan.pool().isEmpty() && facts.installed().isEmpty()) {
       say(

@@ -1,6 +1,7 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +44,8 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread, boolean ebpf) {
    * Combines the options with the features of the installed DaemonSet. Those are derived from its
    * containers and variables, because the operator may have changed them.
    */
-  static InstallFeatures of(InstallOptions options, Optional<Tree> installed) {
-    Tree daemonSet = installed.orElse(Tree.EMPTY);
+  static InstallFeatures of(InstallOptions options, Optional<JsonObject> installed) {
+    JsonObject daemonSet = installed.orElse(new JsonObject());
     FeatureVariables variables = FeatureVariables.of(daemonSet);
     Frr frr = frr(options, daemonSet, variables);
     if (Boolean.FALSE.equals(options.nodeRules)) {
@@ -62,25 +63,26 @@ record InstallFeatures(Frr frr, Rules rules, boolean spread, boolean ebpf) {
   }
 
   /** Returns the features that a DaemonSet has. */
-  static InstallFeatures in(Tree daemonSet) {
+  static InstallFeatures in(JsonObject daemonSet) {
     return of(new InstallOptions(), Optional.of(daemonSet));
   }
 
-  private static boolean mayLoadEbpf(Tree daemonSet) {
-    return daemonSet.at("spec", "template", "spec").objects("containers").stream()
-        .filter(container -> container.text("name").equals("speaker"))
+  private static boolean mayLoadEbpf(JsonObject daemonSet) {
+    return Json.objects(daemonSet, "spec", "template", "spec", "containers").stream()
+        .filter(container -> Json.text(container, "name").equals("speaker"))
         .anyMatch(
-            speaker -> speaker.at("securityContext", "capabilities").texts("add").contains("BPF"));
+            speaker ->
+                Json.texts(speaker, "securityContext", "capabilities", "add").contains("BPF"));
   }
 
-  private static Frr frr(InstallOptions options, Tree daemonSet, FeatureVariables variables) {
+  private static Frr frr(InstallOptions options, JsonObject daemonSet, FeatureVariables variables) {
     if (options.bgp == null ? variables.isEmpty(FeatureVariables.FRR_SOCKETS) : !options.bgp) {
       return Frr.NOWHERE;
     }
-    Tree template = daemonSet.at("spec", "template");
-    if (template.at("metadata", "labels").has("herald.io/uses-frr")
-        || template.at("spec").objects("containers").stream()
-            .anyMatch(container -> container.text("name").equals("zebra"))) {
+    JsonObject template = Json.child(daemonSet, "spec", "template");
+    if (Json.has(template, "metadata", "labels", "herald.io/uses-frr")
+        || Json.objects(template, "spec", "containers").stream()
+            .anyMatch(container -> Json.text(container, "name").equals("zebra"))) {
       return Frr.OWN;
     }
     if (variables.has(FeatureVariables.FRR_SOCKETS)) {

@@ -1,6 +1,7 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import java.io.IOException;
 import java.util.List;
@@ -19,15 +20,15 @@ import java.util.stream.Stream;
  */
 record InstallPlan(
     InstallFeatures features,
-    List<Tree> prerequisites,
-    Tree manifest,
+    List<JsonObject> prerequisites,
+    JsonObject manifest,
     OperatorEdits.Edited edited,
     Optional<Frr> frr,
-    List<List<Tree>> policies,
-    List<Tree> pool) {
+    List<List<JsonObject>> policies,
+    List<JsonObject> pool) {
 
   /** FRR's DaemonSet, without and with the operator's edits of its containers' resources. */
-  record Frr(Tree manifest, OperatorEdits.Edited edited) {}
+  record Frr(JsonObject manifest, OperatorEdits.Edited edited) {}
 
   static InstallPlan of(
       InstallOptions options, InstallFeatures wanted, ClusterFacts facts, ManifestRenderer renderer)
@@ -37,16 +38,16 @@ record InstallPlan(
             ? wanted.withRules(InstallFeatures.Rules.OFF)
             : wanted;
     features = features.withEbpf(features.ebpf() && renderer.hasEbpfComponent());
-    Tree manifest = renderer.daemonSet(features);
+    JsonObject manifest = renderer.daemonSet(features);
     List<String> keptOff =
         FeatureVariables.keptOff(
-            options, features, facts.installed().orElse(Tree.EMPTY), facts.settings());
+            options, features, facts.installed().orElse(new JsonObject()), facts.settings());
     // An existing pool is left alone, because the operator may have changed its advertisements.
     boolean newPool = options.wantsPool() && !RequestedPool.isAmong(options, facts.pools());
     OperatorEdits.Edited edited =
         OperatorEdits.addTo(manifest, facts.installed(), options).withFalse(keptOff);
     // Up to 0.8.0, FRR's containers are in the speakers' DaemonSet.
-    Tree installedFrr = facts.installedFrr().or(facts::installed).orElse(Tree.EMPTY);
+    JsonObject installedFrr = facts.installedFrr().or(facts::installed).orElse(new JsonObject());
     return new InstallPlan(
         features,
         renderer.prerequisites(features, facts.openShift()),
@@ -60,7 +61,7 @@ record InstallPlan(
         newPool ? RequestedPool.objects(options, features, facts.namespace()) : List.of());
   }
 
-  Tree daemonSet() {
+  JsonObject daemonSet() {
     return edited.daemonSet();
   }
 
@@ -71,15 +72,15 @@ record InstallPlan(
 
   /** Returns the speaker's image. */
   String image() {
-    return SpeakerPod.of(manifest.at("spec", "template")).image();
+    return SpeakerPod.of(Json.child(manifest, "spec", "template")).image();
   }
 
   /** Returns the prerequisites and the policies. */
-  List<Tree> supportingObjects() {
+  List<JsonObject> supportingObjects() {
     return Stream.concat(prerequisites.stream(), policies.stream().flatMap(List::stream)).toList();
   }
 
-  List<Tree> allObjects() {
+  List<JsonObject> allObjects() {
     return Stream.of(
             prerequisites.stream(),
             daemonSets().stream().map(OperatorEdits.Edited::daemonSet),

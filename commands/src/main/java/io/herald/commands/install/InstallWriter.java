@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import io.herald.commands.client.InstallRecord;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.util.List;
@@ -33,22 +32,22 @@ final class InstallWriter {
    * Records {@code manifest} as the last applied one, if the record of {@code live} is a copy of
    * the stored object. With that copy, kubectl would delete whatever the operator has added.
    */
-  void repairRecord(Tree live, Tree manifest) throws AccessException {
+  void repairRecord(JsonObject live, JsonObject manifest) throws AccessException {
     if (InstallRecord.isOverwritten(live)) {
       record(manifest);
     }
   }
 
   /** Records {@code manifest} as the last applied one of its object. */
-  void record(Tree manifest) throws AccessException {
+  void record(JsonObject manifest) throws AccessException {
     cluster.patch(
         ObjectNames.path(manifest),
         Map.of(
             "metadata",
-            Map.of("annotations", Map.of(InstallRecord.LAST_APPLIED, manifest.json() + "\n"))));
+            Map.of("annotations", Map.of(InstallRecord.LAST_APPLIED, manifest + "\n"))));
   }
 
-  void apply(List<Tree> objects) throws IOException {
+  void apply(List<JsonObject> objects) throws IOException {
     if (!objects.isEmpty()) {
       kubectl
           .output("apply", "-f", kubectl.file(objects))
@@ -59,11 +58,9 @@ final class InstallWriter {
   }
 
   /** Returns the speakers' DaemonSet to store, with the installer's marker. */
-  Tree merged(InstallPlan plan, boolean exists) throws IOException {
+  JsonObject merged(InstallPlan plan, boolean exists) throws IOException {
     boolean relocated =
-        !plan.manifest()
-            .at("metadata")
-            .text("namespace")
+        !Json.text(plan.manifest(), "metadata", "namespace")
             .equals(ManifestRenderer.DEFAULT_NAMESPACE);
     String marker = relocated ? InstallRecord.RELOCATED_MARKER : InstallRecord.MARKER;
     String overlay = plan.features().overlay();
@@ -78,8 +75,8 @@ final class InstallWriter {
    * the last applied one. kubectl would need a second request to set that, and after an
    * interruption between the two, the next upgrade would take the edits for defaults.
    */
-  Tree merged(Tree edited, Tree manifest, boolean exists) throws IOException {
-    Tree daemonSet = edited;
+  JsonObject merged(JsonObject edited, JsonObject manifest, boolean exists) throws IOException {
+    JsonObject daemonSet = edited;
     if (exists) {
       JsonObject merged =
           Json.parse(
@@ -92,26 +89,26 @@ final class InstallWriter {
                   kubectl.file(List.of(daemonSet))));
       // The resource version is left out, because every change of the status would be a conflict.
       Json.child(merged, "metadata").remove("resourceVersion");
-      daemonSet = Tree.of(merged);
+      daemonSet = merged;
     }
-    return annotated(daemonSet, InstallRecord.LAST_APPLIED, manifest.json() + "\n");
+    return annotated(daemonSet, InstallRecord.LAST_APPLIED, manifest + "\n");
   }
 
-  void store(Tree daemonSet, boolean exists) throws AccessException {
+  void store(JsonObject daemonSet, boolean exists) throws AccessException {
     if (exists) {
       cluster.replace(ObjectNames.path(daemonSet), daemonSet);
     } else {
-      cluster.create(ObjectNames.collection(daemonSet), daemonSet.fields());
+      cluster.create(ObjectNames.collection(daemonSet), daemonSet.asMap());
     }
     print.accept(
         "daemonset.apps/"
-            + daemonSet.at("metadata").text("name")
+            + Json.text(daemonSet, "metadata", "name")
             + (exists ? " configured" : " created"));
   }
 
   /** Fails unless the stored DaemonSet has the features of the plan. */
   void verify(InstallPlan plan) throws IOException {
-    Tree stored = cluster.get(ObjectNames.path(plan.manifest()));
+    JsonObject stored = cluster.get(ObjectNames.path(plan.manifest()));
     List<String> differences =
         InstallFeatures.in(plan.daemonSet()).differences(InstallFeatures.in(stored));
     if (!differences.isEmpty()) {
@@ -123,10 +120,10 @@ final class InstallWriter {
   }
 
   /** Waits until the API server serves the CRDs among these objects. */
-  void awaitCrds(List<Tree> objects) throws IOException {
-    for (Tree object : objects) {
+  void awaitCrds(List<JsonObject> objects) throws IOException {
+    for (JsonObject object : objects) {
       for (int polls = 0;
-          object.text("kind").equals("CustomResourceDefinition") && !isEstablished(object);
+          Json.text(object, "kind").equals("CustomResourceDefinition") && !isEstablished(object);
           polls++) {
         if (polls == MAX_CRD_POLLS) {
           throw new InstallException(
@@ -165,19 +162,19 @@ final class InstallWriter {
     }
   }
 
-  private boolean isEstablished(Tree crd) throws AccessException {
-    return cluster.get(ObjectNames.path(crd)).at("status").objects("conditions").stream()
+  private boolean isEstablished(JsonObject crd) throws AccessException {
+    return Json.objects(cluster.get(ObjectNames.path(crd)), "status", "conditions").stream()
         .anyMatch(
             condition ->
-                condition.text("type").equals("Established")
-                    && condition.text("status").equals("True"));
+                Json.text(condition, "type").equals("Established")
+                    && Json.text(condition, "status").equals("True"));
   }
 
-  private static Tree annotated(Tree object, String name, String value) {
-    JsonObject copy = object.json();
-    JsonObject annotations = object.at("metadata", "annotations").json();
+  private static JsonObject annotated(JsonObject object, String name, String value) {
+    JsonObject copy = object.deepCopy();
+    JsonObject annotations = Json.child(copy, "metadata", "annotations");
     annotations.addProperty(name, value);
     Json.child(copy, "metadata").add("annotations", annotations);
-    return Tree.of(copy);
+    return copy;
   }
 }

@@ -1,9 +1,10 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.KubectlProgram;
 import io.herald.kubernetes.documents.TreeWriter;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -45,8 +46,8 @@ final class KubectlRunner {
   }
 
   /** Writes objects to a temporary file, and returns its path for the option {@code -f}. */
-  String file(List<Tree> objects) throws IOException {
-    List<Map<String, Object>> items = objects.stream().map(Tree::fields).toList();
+  String file(List<JsonObject> objects) throws IOException {
+    List<Map<String, Object>> items = objects.stream().map(Json::toMap).toList();
     return Files.writeString(folder.resolve("objects.yaml"), TreeWriter.yamlDocuments(items))
         .toString();
   }

@@ -1,7 +1,9 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.kubernetes.documents.Document;
 import io.herald.kubernetes.documents.DocumentReader;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +22,7 @@ final class ManifestRenderer {
   private final KubectlRunner kubectl;
   private final ManifestSource source;
   private final String namespace;
-  private final Map<Path, List<Tree>> rendered = new HashMap<>();
+  private final Map<Path, List<JsonObject>> rendered = new HashMap<>();
 
   ManifestRenderer(KubectlRunner kubectl, ManifestSource source, String namespace) {
     this.kubectl = kubectl;
@@ -29,9 +31,10 @@ final class ManifestRenderer {
   }
 
   /** Returns the objects that must exist before the DaemonSet: the namespace, CRDs and roles. */
-  List<Tree> prerequisites(InstallFeatures features, boolean openShift) throws IOException {
-    List<Tree> objects = new ArrayList<>(overlay(features));
-    objects.removeIf(object -> object.text("kind").equals("DaemonSet") || isAmongPolicies(object));
+  List<JsonObject> prerequisites(InstallFeatures features, boolean openShift) throws IOException {
+    List<JsonObject> objects = new ArrayList<>(overlay(features));
+    objects.removeIf(
+        object -> Json.text(object, "kind").equals("DaemonSet") || isAmongPolicies(object));
     if (openShift) {
       objects.addAll(render(source.directory().resolve("openshift"), namespace));
     }
@@ -44,8 +47,8 @@ final class ManifestRenderer {
   }
 
   /** Returns the speakers' DaemonSet without any edits, and without the installer's marker. */
-  Tree daemonSet(InstallFeatures features) throws IOException {
-    Tree daemonSet =
+  JsonObject daemonSet(InstallFeatures features) throws IOException {
+    JsonObject daemonSet =
         overlay(features).stream().filter(Workload.SPEAKERS::is).findFirst().orElseThrow();
     if (features.needsRulesComponent()) {
       daemonSet = patched(daemonSet, "node-rules");
@@ -61,15 +64,15 @@ final class ManifestRenderer {
   /**
    * Applies a component's patch directly, because Debian 12's kubectl is too old for components.
    */
-  private Tree patched(Tree daemonSet, String component) throws IOException {
+  private JsonObject patched(JsonObject daemonSet, String component) throws IOException {
     String file = kubectl.file(List.of(daemonSet));
     String patch = Files.readString(patchOf(component));
-    return Tree.parse(
+    return Json.parse(
         kubectl.output("patch", "--local", "-f", file, "--type=json", "-p", patch, "-o", "json"));
   }
 
   /** Returns FRR's DaemonSet without any edits, if these features have one. */
-  Optional<Tree> frr(InstallFeatures features) throws IOException {
+  Optional<JsonObject> frr(InstallFeatures features) throws IOException {
     return overlay(features).stream().filter(Workload.FRR::is).findFirst();
   }
 
@@ -77,10 +80,10 @@ final class ManifestRenderer {
    * Returns the admission policies and the permission that they restrict, in groups that must be
    * applied one after another. A failure then never leaves the permission without its policy.
    */
-  List<List<Tree>> policies() throws IOException {
+  List<List<JsonObject>> policies() throws IOException {
     // The policies already name metallb-system, so relocating them would name it twice.
     String inPolicies = namespace.equals("metallb-system") ? DEFAULT_NAMESPACE : namespace;
-    List<List<Tree>> groups = new ArrayList<>();
+    List<List<JsonObject>> groups = new ArrayList<>();
     for (String name : List.of("keep-pools", "dead-endpoints/policy", "dead-endpoints/right")) {
       groups.add(
           render(
@@ -93,13 +96,13 @@ final class ManifestRenderer {
     return source.overlays().resolve("components/" + component + "/speaker.yaml");
   }
 
-  private List<Tree> overlay(InstallFeatures features) throws IOException {
+  private List<JsonObject> overlay(InstallFeatures features) throws IOException {
     String name = features.withRules(InstallFeatures.Rules.OFF).overlay();
     return render(source.overlays().resolve(name), namespace);
   }
 
-  private List<Tree> render(Path directory, String inNamespace) throws IOException {
-    List<Tree> known = rendered.get(directory);
+  private List<JsonObject> render(Path directory, String inNamespace) throws IOException {
+    List<JsonObject> known = rendered.get(directory);
     if (known != null) {
       return known;
     }
@@ -112,7 +115,7 @@ final class ManifestRenderer {
     }
     String text = result.out().replace(DEFAULT_NAMESPACE, inNamespace);
     text = withImage(withImage(text, "herald", source.image()), "herald-frr", source.frrImage());
-    List<Tree> objects = parse(text);
+    List<JsonObject> objects = parse(text);
     rendered.put(directory, objects);
     return objects;
   }
@@ -127,13 +130,11 @@ final class ManifestRenderer {
         "image: " + name + "(:.*)", Matcher.quoteReplacement("image: " + image) + tag);
   }
 
-  static List<Tree> parse(String yaml) throws IOException {
-    return DocumentReader.read("the manifests", yaml).stream()
-        .map(document -> Tree.of(document.content()))
-        .toList();
+  static List<JsonObject> parse(String yaml) throws IOException {
+    return DocumentReader.read("the manifests", yaml).stream().map(Document::content).toList();
   }
 
-  private static boolean isAmongPolicies(Tree object) {
-    return object.at("metadata").text("name").matches("herald-(keep-pools|dead-endpoints).*");
+  private static boolean isAmongPolicies(JsonObject object) {
+    return Json.text(object, "metadata", "name").matches("herald-(keep-pools|dead-endpoints).*");
   }
 }

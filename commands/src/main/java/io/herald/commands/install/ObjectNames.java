@@ -1,6 +1,7 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import java.util.Locale;
 
 /** Derives an object's API path and its name in messages from its manifest. */
@@ -11,23 +12,23 @@ final class ObjectNames {
   /**
    * Returns the path of the object's collection. It is right for every kind in Herald's manifests.
    */
-  static String collection(Tree object) {
-    String version = object.text("apiVersion");
-    String namespace = object.at("metadata").text("namespace");
+  static String collection(JsonObject object) {
+    String version = Json.text(object, "apiVersion");
+    String namespace = Json.text(object, "metadata", "namespace");
     return (version.contains("/") ? "/apis/" : "/api/")
         + version
         + (namespace.isEmpty() ? "" : "/namespaces/" + namespace)
         + "/"
-        + object.text("kind").toLowerCase(Locale.ROOT).replaceFirst("y$", "ie")
+        + Json.text(object, "kind").toLowerCase(Locale.ROOT).replaceFirst("y$", "ie")
         + "s";
   }
 
-  static String path(Tree object) {
-    return collection(object) + "/" + object.at("metadata").text("name");
+  static String path(JsonObject object) {
+    return collection(object) + "/" + Json.text(object, "metadata", "name");
   }
 
   /** Returns a name such as "Role herald-speaker". */
-  static String describe(Tree object) {
-    return object.text("kind") + " " + object.at("metadata").text("name");
+  static String describe(JsonObject object) {
+    return Json.text(object, "kind") + " " + Json.text(object, "metadata", "name");
   }
 }

@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.herald.commands.client.InstallRecord;
 import io.herald.commands.undo.FieldValues;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,11 +28,11 @@ final class OperatorEdits {
    *
    * @param kept the names of the edited fields that it keeps
    */
-  record Edited(Tree daemonSet, List<String> kept) {
+  record Edited(JsonObject daemonSet, List<String> kept) {
 
     /** Sets these variables of the speaker's container to "false". */
     Edited withFalse(List<String> variables) {
-      JsonObject copy = daemonSet.json();
+      JsonObject copy = daemonSet.deepCopy();
       JsonObject speaker = container(podSpec(copy), "speaker");
       for (String name : variables) {
         Json.objects(speaker, "env").stream()
@@ -41,21 +40,21 @@ final class OperatorEdits {
             .forEach(variable -> variable.addProperty("value", "false"));
         append(speaker, "env", Json.object(Json.field("name", name), Json.field("value", "false")));
       }
-      return new Edited(Tree.of(copy), kept);
+      return new Edited(copy, kept);
     }
   }
 
   private OperatorEdits() {}
 
   /** Adds the installed DaemonSet's edits, and those that the options ask for, to a manifest. */
-  static Edited addTo(Tree manifest, Optional<Tree> installed, InstallOptions options) {
-    JsonObject daemonSet = manifest.json();
+  static Edited addTo(JsonObject manifest, Optional<JsonObject> installed, InstallOptions options) {
+    JsonObject daemonSet = manifest.deepCopy();
     JsonObject spec = podSpec(daemonSet);
     List<String> kept = new ArrayList<>();
     if (installed.isPresent()) {
-      JsonObject live = podSpec(installed.get().json());
+      JsonObject live = podSpec(installed.get());
       // Without a last applied manifest, every difference from the new one counts as an edit.
-      JsonObject applied = podSpec(InstallRecord.manifest(installed.get()).orElse(manifest).json());
+      JsonObject applied = podSpec(InstallRecord.manifest(installed.get()).orElse(manifest));
       for (String field : KEPT_FIELDS) {
         if (keep(field, applied, live, spec)) {
           kept.add(field);
@@ -72,27 +71,27 @@ final class OperatorEdits {
           "tolerations",
           Json.object(Json.field("key", key), Json.field("operator", "Exists")));
     }
-    return new Edited(Tree.of(daemonSet), kept);
+    return new Edited(daemonSet, kept);
   }
 
   /** Returns FRR's manifest for the nodes and with the pull secrets that the speakers have. */
-  static Tree besideSpeakers(Tree manifest, Tree speakers) {
-    JsonObject daemonSet = manifest.json();
+  static JsonObject besideSpeakers(JsonObject manifest, JsonObject speakers) {
+    JsonObject daemonSet = manifest.deepCopy();
     JsonObject spec = podSpec(daemonSet);
-    JsonObject speaker = podSpec(speakers.json());
+    JsonObject speaker = podSpec(speakers);
     for (String field : List.of("tolerations", "nodeSelector", "imagePullSecrets")) {
       copy(field, speaker, spec);
     }
     copy("nodeAffinity", Json.child(speaker, "affinity"), Json.child(spec, "affinity"));
-    return Tree.of(daemonSet);
+    return daemonSet;
   }
 
   /** Adds the edited resources of the containers of {@code installed} to FRR's manifest. */
-  static Edited withResources(Tree manifest, Tree installed) {
-    JsonObject daemonSet = manifest.json();
-    JsonObject applied = podSpec(InstallRecord.manifest(installed).orElse(manifest).json());
-    List<String> kept = keepResources(applied, podSpec(installed.json()), podSpec(daemonSet));
-    return new Edited(Tree.of(daemonSet), kept);
+  static Edited withResources(JsonObject manifest, JsonObject installed) {
+    JsonObject daemonSet = manifest.deepCopy();
+    JsonObject applied = podSpec(InstallRecord.manifest(installed).orElse(manifest));
+    List<String> kept = keepResources(applied, podSpec(installed), podSpec(daemonSet));
+    return new Edited(daemonSet, kept);
   }
 
   private static List<String> keepResources(JsonObject applied, JsonObject live, JsonObject spec) {
@@ -108,7 +107,7 @@ final class OperatorEdits {
   }
 
   /** Returns the paths of the edits of {@code live} that applying {@code manifest} overwrites. */
-  static List<String> overwritten(Tree manifest, Tree live) {
+  static List<String> overwritten(JsonObject manifest, JsonObject live) {
     Map<String, String> applied = FieldValues.of(InstallRecord.manifest(live).orElse(manifest));
     Map<String, String> wanted = FieldValues.of(manifest);
     Map<String, String> present = FieldValues.of(live);
@@ -142,15 +141,15 @@ final class OperatorEdits {
 
   private static void copy(String field, JsonObject source, JsonObject target) {
     target.remove(field);
-    if (source.has(field)) {
-      target.add(field, source.get(field));
+    if (Json.has(source, field)) {
+      target.add(field, source.get(field).deepCopy());
     }
   }
 
   private static Map<String, String> values(JsonObject object, String field) {
     JsonObject part = new JsonObject();
     part.add(field, object.get(field));
-    return FieldValues.of(Tree.of(part));
+    return FieldValues.of(part);
   }
 
   private static void append(JsonObject spec, String list, JsonObject item) {
@@ -169,6 +168,6 @@ final class OperatorEdits {
   }
 
   private static JsonObject podSpec(JsonObject daemonSet) {
-    return Json.child(Json.child(Json.child(daemonSet, "spec"), "template"), "spec");
+    return Json.child(daemonSet, "spec", "template", "spec");
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,7 +15,8 @@ final class RequestedPool {
    * Returns the advertisement and the pool. The pool is last, so that it never exists without its
    * advertisement: a later run leaves both alone if it finds the pool.
    */
-  static List<Tree> objects(InstallOptions options, InstallFeatures features, String namespace) {
+  static List<JsonObject> objects(
+      InstallOptions options, InstallFeatures features, String namespace) {
     // A DHCP pool has the same name as in the chart and the manual, because the MAC address of each
     // lease is derived from it. Its addresses are in the nodes' subnet, where clients use ARP.
     String name = options.dhcp ? "dhcp" : "default";
@@ -33,18 +35,19 @@ final class RequestedPool {
   }
 
   /** Returns whether one of {@code pools} is the requested one. */
-  static boolean isAmong(InstallOptions options, List<Tree> pools) {
+  static boolean isAmong(InstallOptions options, List<JsonObject> pools) {
     return pools.stream()
         .anyMatch(
             pool ->
                 options.dhcp
-                    ? pool.at("spec").has("dhcp")
-                    : pool.at("metadata").text("name").equals("default")
-                        && pool.at("spec").texts("addresses").equals(options.ranges));
+                    ? Json.has(pool, "spec", "dhcp")
+                    : Json.text(pool, "metadata", "name").equals("default")
+                        && Json.texts(pool, "spec", "addresses").equals(options.ranges));
   }
 
-  private static Tree object(String kind, String namespace, String name, Map<String, ?> spec) {
-    return new Tree(
+  private static JsonObject object(
+      String kind, String namespace, String name, Map<String, ?> spec) {
+    return Json.object(
         new TreeMap<>(
             Map.of(
                 "apiVersion",

@@ -1,6 +1,7 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import java.util.List;
 import java.util.Optional;
@@ -13,13 +14,13 @@ import java.util.stream.Stream;
  *
  * @param pods its pods, of any revision
  */
-record RolloutState(Tree daemonSet, List<Tree> pods) {
+record RolloutState(JsonObject daemonSet, List<JsonObject> pods) {
 
   /** A container of a new pod that Kubernetes restarts again and again. */
   record Crash(String pod, String node, String container, String reason, long exitCode) {}
 
   boolean isComplete() {
-    return status("observedGeneration") >= daemonSet.at("metadata").number("generation")
+    return status("observedGeneration") >= Json.number(daemonSet, "metadata", "generation")
         && status("updatedNumberScheduled") >= desired()
         && status("numberAvailable") >= desired();
   }
@@ -31,7 +32,7 @@ record RolloutState(Tree daemonSet, List<Tree> pods) {
   /** Returns whether a node has no pod, or the DaemonSet controller has not seen the template. */
   boolean lacksPods() {
     return status("currentNumberScheduled") < desired()
-        || status("observedGeneration") < daemonSet.at("metadata").number("generation");
+        || status("observedGeneration") < Json.number(daemonSet, "metadata", "generation");
   }
 
   String progress(Workload workload) {
@@ -55,11 +56,11 @@ record RolloutState(Tree daemonSet, List<Tree> pods) {
                     .map(
                         container ->
                             new Crash(
-                                pod.at("metadata").text("name"),
-                                pod.at("spec").text("nodeName"),
-                                container.text("name"),
-                                container.at("lastState", "terminated").text("reason"),
-                                container.at("lastState", "terminated").number("exitCode"))))
+                                Json.text(pod, "metadata", "name"),
+                                Json.text(pod, "spec", "nodeName"),
+                                Json.text(container, "name"),
+                                Json.text(container, "lastState", "terminated", "reason"),
+                                Json.number(container, "lastState", "terminated", "exitCode"))))
         .findFirst();
   }
 
@@ -73,25 +74,26 @@ record RolloutState(Tree daemonSet, List<Tree> pods) {
   }
 
   /** Returns the pods of the current template. Faults of other pods may be what it repairs. */
-  private Stream<Tree> newPods() {
+  private Stream<JsonObject> newPods() {
     String generation =
-        daemonSet.at("metadata", "annotations").text("deprecated.daemonset.template.generation");
+        Json.text(daemonSet, "metadata", "annotations", "deprecated.daemonset.template.generation");
     return pods.stream()
-        .filter(pod -> !pod.at("metadata").has("deletionTimestamp"))
+        .filter(pod -> !Json.has(pod, "metadata", "deletionTimestamp"))
         .filter(
-            pod -> pod.at("metadata", "labels").text("pod-template-generation").equals(generation));
+            pod ->
+                Json.text(pod, "metadata", "labels", "pod-template-generation").equals(generation));
   }
 
-  private static Stream<Tree> containers(Tree pod) {
+  private static Stream<JsonObject> containers(JsonObject pod) {
     return Stream.of("initContainerStatuses", "containerStatuses")
-        .flatMap(field -> pod.at("status").objects(field).stream());
+        .flatMap(field -> Json.objects(pod, "status", field).stream());
   }
 
-  private static String waitingReason(Tree container) {
-    return container.at("state", "waiting").text("reason");
+  private static String waitingReason(JsonObject container) {
+    return Json.text(container, "state", "waiting", "reason");
   }
 
   private long status(String field) {
-    return daemonSet.at("status").number(field);
+    return Json.number(daemonSet, "status", field);
   }
 }

@@ -1,12 +1,13 @@
 package io.herald.commands.install;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.UpdateWithDownNodes;
 import io.herald.commands.doctor.StoppedUpdateCheck;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.view.Speakers;
@@ -106,7 +107,7 @@ final class RolloutWatch {
     return new RolloutState(
         update.daemonSet(),
         update.pods().stream()
-            .filter(pod -> !update.down().contains(pod.at("spec").text("nodeName")))
+            .filter(pod -> !update.down().contains(Json.text(pod, "spec", "nodeName")))
             .toList());
   }
 
@@ -121,7 +122,7 @@ final class RolloutWatch {
 
   private UpdateWithDownNodes read() throws AccessException {
     Set<String> down = skipDownNodes ? DownNodes.read(client.cluster()) : Set.of();
-    Tree daemonSet = client.cluster().get(workload.path(client.namespace()));
+    JsonObject daemonSet = client.cluster().get(workload.path(client.namespace()));
     return DownNodes.update(client, daemonSet, workload.selector, down);
   }
 

@@ -3,7 +3,6 @@ package io.herald.commands.install;
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +23,12 @@ final class SavedObjects {
    *
    * @param before the stored object, or empty if it did not exist
    */
-  record Saved(Tree manifest, Optional<Tree> before) {}
+  record Saved(JsonObject manifest, Optional<JsonObject> before) {}
 
   /** Reads the stored objects for these manifests, which are in the order of their application. */
-  SavedObjects(ClusterAccess cluster, List<Tree> manifests) throws AccessException {
+  SavedObjects(ClusterAccess cluster, List<JsonObject> manifests) throws AccessException {
     this.cluster = cluster;
-    for (Tree manifest : manifests) {
+    for (JsonObject manifest : manifests) {
       objects.add(new Saved(manifest, cluster.find(ObjectNames.path(manifest))));
     }
   }
@@ -62,16 +61,16 @@ final class SavedObjects {
   /** Restores one object, or returns false if it is new and must not be deleted. */
   private boolean restore(Saved saved) throws AccessException {
     String path = ObjectNames.path(saved.manifest());
-    Optional<Tree> now = cluster.find(path);
+    Optional<JsonObject> now = cluster.find(path);
     if (now.isEmpty() || now.equals(saved.before())) {
       return true;
     }
     if (saved.before().isPresent()) {
-      JsonObject before = saved.before().get().json();
+      JsonObject before = saved.before().get().deepCopy();
       Json.child(before, "metadata")
-          .addProperty("resourceVersion", now.get().at("metadata").text("resourceVersion"));
-      cluster.replace(path, Tree.of(before));
-    } else if (CONTAINERS.contains(saved.manifest().text("kind"))) {
+          .addProperty("resourceVersion", Json.text(now.get(), "metadata", "resourceVersion"));
+      cluster.replace(path, before);
+    } else if (CONTAINERS.contains(Json.text(saved.manifest(), "kind"))) {
       return false;
     } else {
       cluster.delete(path);

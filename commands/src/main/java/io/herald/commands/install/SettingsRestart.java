@@ -6,7 +6,6 @@ import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.UpdateWithDownNodes;
 import io.herald.commands.doctor.SettingsCheck;
 import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import java.time.Instant;
@@ -26,7 +25,7 @@ final class SettingsRestart {
    * other settings than the ConfigMap has.
    */
   static boolean isNeeded(HeraldClient client, ClusterFacts facts) throws AccessException {
-    Tree daemonSet = facts.installed().orElseThrow();
+    JsonObject daemonSet = facts.installed().orElseThrow();
     UpdateWithDownNodes update =
         DownNodes.update(
             client, daemonSet, Workload.SPEAKERS.selector, DownNodes.among(facts.nodes()));
@@ -35,19 +34,19 @@ final class SettingsRestart {
       return false;
     }
     String path = "/api/v1/namespaces/" + facts.namespace() + "/configmaps/" + source.get();
-    Tree configMap = client.cluster().find(path).orElse(Tree.EMPTY);
+    JsonObject configMap = client.cluster().find(path).orElse(new JsonObject());
     return update.updated().stream()
         .flatMap(pod -> client.variables(SpeakerPod.of(pod)).stream())
         .anyMatch(running -> SettingsCheck.notApplied(daemonSet, configMap, running).isPresent());
   }
 
-  static Tree addTo(Tree daemonSet, Instant now) {
-    JsonObject annotations = daemonSet.at("spec", "template", "metadata", "annotations").json();
+  static JsonObject addTo(JsonObject daemonSet, Instant now) {
+    JsonObject annotations =
+        Json.child(daemonSet, "spec", "template", "metadata", "annotations").deepCopy();
     annotations.addProperty(
         "kubectl.kubernetes.io/restartedAt", now.truncatedTo(ChronoUnit.SECONDS).toString());
-    JsonObject copy = daemonSet.json();
-    Json.child(Json.child(Json.child(copy, "spec"), "template"), "metadata")
-        .add("annotations", annotations);
-    return Tree.of(copy);
+    JsonObject copy = daemonSet.deepCopy();
+    Json.child(copy, "spec", "template", "metadata").add("annotations", annotations);
+    return copy;
   }
 }

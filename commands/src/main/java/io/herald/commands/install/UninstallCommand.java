@@ -1,12 +1,13 @@
 package io.herald.commands.install;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,10 +39,10 @@ public final class UninstallCommand extends ClusterSubcommand {
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
     ClusterAccess cluster = client.cluster();
     String namespace = client.namespace();
-    List<Tree> daemonSets =
+    List<JsonObject> daemonSets =
         cluster.list("/apis/apps/v1/daemonsets", Map.of("labelSelector", SpeakerPod.LABELS));
-    for (Tree daemonSet : daemonSets) {
-      Tree metadata = daemonSet.at("metadata");
+    for (JsonObject daemonSet : daemonSets) {
+      JsonObject metadata = Json.child(daemonSet, "metadata");
       ManagingTool tool = ManagingTool.of(cluster, daemonSet);
       if (tool.usesHelm() || tool.usesGit()) {
         printLine(
@@ -52,15 +53,16 @@ public final class UninstallCommand extends ClusterSubcommand {
         return PROBLEMS;
       }
       // Deleting the ClusterRoles would take the permissions from speakers that go on running.
-      if (!metadata.text("namespace").equals(namespace)
-          || !metadata.text("name").equals("speaker")) {
+      if (!Json.text(metadata, "namespace").equals(namespace)
+          || !Json.text(metadata, "name").equals("speaker")) {
         throw new IOException(
             "Herald runs as DaemonSet %s/%s, not as %s/speaker, so nothing was changed; correct --herald-namespace, or delete your own manifests"
-                .formatted(metadata.text("namespace"), metadata.text("name"), namespace));
+                .formatted(
+                    Json.text(metadata, "namespace"), Json.text(metadata, "name"), namespace));
       }
     }
     boolean found = false;
-    for (Tree object : objects(namespace)) {
+    for (JsonObject object : objects(namespace)) {
       if (cluster.find(ObjectNames.path(object)).isPresent()) {
         found = true;
         if (!dryRun) {
@@ -80,7 +82,7 @@ public final class UninstallCommand extends ClusterSubcommand {
     return SUCCESS;
   }
 
-  private static List<Tree> objects(String namespace) throws IOException {
+  private static List<JsonObject> objects(String namespace) throws IOException {
     try (TemporaryFolder folder = new TemporaryFolder()) {
       String text =
           Files.readString(ManifestSource.extract(folder.path()).resolve("uninstall/objects.yaml"));

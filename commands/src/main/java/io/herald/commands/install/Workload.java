@@ -1,6 +1,7 @@
 package io.herald.commands.install;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 
 /** One of Herald's two DaemonSets. */
@@ -26,8 +27,8 @@ enum Workload {
     return "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + objectName;
   }
 
-  boolean is(Tree object) {
-    return object.text("kind").equals("DaemonSet")
-        && object.at("metadata").text("name").equals(objectName);
+  boolean is(JsonObject object) {
+    return Json.text(object, "kind").equals("DaemonSet")
+        && Json.text(object, "metadata", "name").equals(objectName);
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.commands.move;
 
+import com.google.gson.JsonObject;
 import io.herald.allocator.explain.PlacementAnswer.Situation;
 import io.herald.commands.cli.DurationConverter;
 import io.herald.commands.cli.Output;
@@ -9,7 +10,7 @@ import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.move.Rebalancer.Move;
 import io.herald.commands.report.SpreadShares;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.Node;
@@ -98,8 +99,8 @@ public final class DrainCommand extends ClusterSubcommand {
       throw new IOException("--undo cannot be used with --wait");
     }
     Map<String, DrainLabels> nodes = new HashMap<>();
-    for (Tree object : client.cluster().list("/api/v1/nodes")) {
-      nodes.put(object.at("metadata").text("name"), new DrainLabels(object));
+    for (JsonObject object : client.cluster().list("/api/v1/nodes")) {
+      nodes.put(Json.text(object, "metadata", "name"), new DrainLabels(object));
     }
     DrainLabels labels = nodes.get(node);
     if (labels == null) {

@@ -1,6 +1,7 @@
 package io.herald.commands.move;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.snapshot.Node;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,12 +23,12 @@ final class DrainLabels {
   private static final String WAS_FALSE = "label-was-false";
   private static final String CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
-  private final Tree labels;
+  private final JsonObject labels;
   private final String drainAnnotation;
 
-  DrainLabels(Tree node) {
-    labels = node.at("metadata", "labels");
-    drainAnnotation = node.at("metadata", "annotations").text(ANNOTATION);
+  DrainLabels(JsonObject node) {
+    labels = Json.child(node, "metadata", "labels");
+    drainAnnotation = Json.text(node, "metadata", "annotations", ANNOTATION);
   }
 
   /**
@@ -36,7 +37,7 @@ final class DrainLabels {
    * up.
    */
   boolean isExcludedByPlatform() {
-    return drainAnnotation.isEmpty() && isExcluded() && labels.has(CONTROL_PLANE);
+    return drainAnnotation.isEmpty() && isExcluded() && Json.has(labels, CONTROL_PLANE);
   }
 
   /**
@@ -64,7 +65,7 @@ final class DrainLabels {
   Map<String, ?> drain() {
     Map<String, Object> change = new HashMap<>();
     change.put(Node.RETIRING_LABEL, null);
-    change.put(Node.EXCLUDE_LABEL, isExcluded() ? labels.text(Node.EXCLUDE_LABEL) : "");
+    change.put(Node.EXCLUDE_LABEL, isExcluded() ? Json.text(labels, Node.EXCLUDE_LABEL) : "");
     return patch(change, ownership());
   }
 
@@ -80,7 +81,7 @@ final class DrainLabels {
 
   private String ownership() {
     if (!isExcluded()) {
-      return labels.has(Node.EXCLUDE_LABEL) ? WAS_FALSE : ADDED;
+      return Json.has(labels, Node.EXCLUDE_LABEL) ? WAS_FALSE : ADDED;
     }
     return drainAnnotation.equals(ADDED) || drainAnnotation.equals(WAS_FALSE)
         ? drainAnnotation
@@ -88,7 +89,8 @@ final class DrainLabels {
   }
 
   private boolean isExcluded() {
-    return labels.has(Node.EXCLUDE_LABEL) && Node.excludes(labels.text(Node.EXCLUDE_LABEL));
+    return Json.has(labels, Node.EXCLUDE_LABEL)
+        && Node.excludes(Json.text(labels, Node.EXCLUDE_LABEL));
   }
 
   private static Map<String, ?> patch(

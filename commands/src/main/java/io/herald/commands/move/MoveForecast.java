@@ -55,7 +55,7 @@ final class MoveForecast {
     Map<ServiceKey, Service> services = new HashMap<>();
     try {
       client.cluster().list("/api/v1/services").stream()
-          .map(object -> StoredCluster.service(object.json()))
+          .map(StoredCluster::service)
           .forEach(service -> services.put(service.key(), service));
     } catch (AccessException e) {
       if (!e.isUnauthorizedOrForbidden()) {

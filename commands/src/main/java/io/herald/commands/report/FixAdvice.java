@@ -1,10 +1,11 @@
 package io.herald.commands.report;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.cli.Version;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
 import io.herald.commands.client.ManagingTool.Kind;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -36,7 +37,7 @@ public record FixAdvice(
   /** Finds out how Herald was installed. If that fails, the advice stays as it is. */
   public static FixAdvice read(HeraldClient client) {
     try {
-      Optional<Tree> daemonSet = client.daemonSet();
+      Optional<JsonObject> daemonSet = client.daemonSet();
       if (daemonSet.isPresent()) {
         ManagingTool tool = ManagingTool.forAdvice(client.cluster(), daemonSet.get());
         boolean chart = tool.usesHelm() || (tool.usesGit() && isFromChart(daemonSet.get()));
@@ -49,9 +50,9 @@ public record FixAdvice(
     return new FixAdvice(Optional.empty(), false, client.namespace(), false);
   }
 
-  private static boolean isFromChart(Tree daemonSet) {
-    return daemonSet.at("metadata", "annotations").has("herald.io/chart-dhcp")
-        || daemonSet.at("spec", "template", "metadata", "annotations").has("checksum/settings");
+  private static boolean isFromChart(JsonObject daemonSet) {
+    return Json.has(daemonSet, "metadata", "annotations", "herald.io/chart-dhcp")
+        || Json.has(daemonSet, "spec", "template", "metadata", "annotations", "checksum/settings");
   }
 
   /** Returns the problem with its fix worded, followed by the place in which to make a change. */

@@ -3,7 +3,6 @@ package io.herald.commands.ui;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.herald.commands.report.FixAdvice;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.problem.Problem;
@@ -22,7 +21,7 @@ record AdvisedPages(PageServer.Pages pages, FixAdvice advice) implements PageSer
     try {
       JsonObject document = Json.parse(text);
       for (JsonObject entry : Json.objects(document, "problems")) {
-        Problem problem = Records.read(Tree.of(entry).fields(), Problem.class);
+        Problem problem = Records.read(entry, Problem.class);
         entry.addProperty("fix", advice.adapt(problem).fix());
       }
       return document.toString();

@@ -1,6 +1,7 @@
 package io.herald.commands.undo;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,9 +24,9 @@ public final class FieldValues {
   private FieldValues() {}
 
   /** Returns the value of each field that is not empty, by path. */
-  public static Map<String, String> of(Tree object) {
+  public static Map<String, String> of(JsonObject object) {
     Map<String, String> values = new TreeMap<>();
-    object.fields().forEach((name, value) -> add(values, name, name, value));
+    Json.toMap(object).forEach((name, value) -> add(values, name, name, value));
     return values;
   }
 

@@ -1,12 +1,13 @@
 package io.herald.commands.undo;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -39,12 +40,12 @@ public final class UndoCommand extends ClusterSubcommand {
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
     String namespace = client.namespace();
-    Tree daemonSet =
+    JsonObject daemonSet =
         client
             .daemonSet()
             .orElseThrow(
                 () -> new IOException("namespace " + namespace + " has no DaemonSet of Herald"));
-    String name = daemonSet.at("metadata").text("name");
+    String name = Json.text(daemonSet, "metadata", "name");
     String rollout = "kubectl -n %s rollout %%s daemonset/%s".formatted(namespace, name);
     Optional<WorkingRevision> working = WorkingRevision.find(client, name);
     if (working.isPresent() && !working.get().isBeingReplaced()) {

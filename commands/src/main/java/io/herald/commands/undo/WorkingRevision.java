@@ -7,12 +7,11 @@ import io.herald.commands.client.InstallRecord;
 import io.herald.commands.doctor.SettingsCheck;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
+import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +35,9 @@ public final class WorkingRevision {
   private final String core;
   private final String daemonSetPath;
   private final String revisionPath;
-  private final Tree pod;
+  private final JsonObject pod;
   private final Optional<JsonObject> settings;
-  private Tree revision;
+  private JsonObject revision;
 
   private WorkingRevision(HeraldClient client, String daemonSet, PodList.Pod working)
       throws AccessException {
@@ -68,7 +67,7 @@ public final class WorkingRevision {
    * the record may list the operator's edits as defaults.
    */
   public void updateRecord() throws AccessException {
-    Tree daemonSet = cluster.get(daemonSetPath);
+    JsonObject daemonSet = cluster.get(daemonSetPath);
     Map<String, Object> record = InstallRecord.asMetadata(daemonSet);
     if (!isReplacedIn(daemonSet) && !record.isEmpty()) {
       cluster.patch(revisionPath, Map.of("metadata", record));
@@ -94,12 +93,12 @@ public final class WorkingRevision {
     // The settings come first, because the pods that the DaemonSet then creates read them when they
     // start.
     boolean settingsDiffer = restoreSettings(dryRun, report);
-    Tree daemonSet = cluster.get(daemonSetPath);
+    JsonObject daemonSet = cluster.get(daemonSetPath);
     if (isReplacedIn(daemonSet)) {
       if (!dryRun) {
-        Map<String, Object> patch = new HashMap<>(revision.at("data").fields());
-        patch.put("metadata", InstallRecord.asMetadata(revision));
-        cluster.patchStrategically(daemonSetPath, new Tree(patch));
+        JsonObject patch = Json.child(revision, "data").deepCopy();
+        patch.add("metadata", Json.object(InstallRecord.asMetadata(revision)));
+        cluster.patchStrategically(daemonSetPath, patch);
       }
       report.accept(
           (dryRun ? "Would restore" : "Restored")
@@ -118,22 +117,21 @@ public final class WorkingRevision {
     return settingsDiffer;
   }
 
-  private boolean isReplacedIn(Tree daemonSet) {
+  private boolean isReplacedIn(JsonObject daemonSet) {
     return Stream.of("spec", "metadata")
         .anyMatch(
             part ->
-                !revision
-                    .at("data", "spec", "template", part)
-                    .equals(daemonSet.at("spec", "template", part)));
+                !Json.child(revision, "data", "spec", "template", part)
+                    .equals(Json.child(daemonSet, "spec", "template", part)));
   }
 
   /**
    * Names the DaemonSet's values that the revision lacks, since some may be an operator's edits.
    */
-  private List<String> discarded(Tree daemonSet) {
-    Map<String, String> restored = FieldValues.of(revision.at("data", "spec", "template"));
+  private List<String> discarded(JsonObject daemonSet) {
+    Map<String, String> restored = FieldValues.of(Json.child(revision, "data", "spec", "template"));
     List<String> lines =
-        FieldValues.of(daemonSet.at("spec", "template")).entrySet().stream()
+        FieldValues.of(Json.child(daemonSet, "spec", "template")).entrySet().stream()
             .filter(field -> !field.getValue().equals(restored.get(field.getKey())))
             .map(field -> "  This discards " + field.getKey() + ": " + field.getValue())
             .collect(Collectors.toCollection(ArrayList::new));
@@ -154,11 +152,11 @@ public final class WorkingRevision {
   }
 
   private String node() {
-    return pod.at("spec").text("nodeName");
+    return Json.text(pod, "spec", "nodeName");
   }
 
   private boolean restoreSettings(boolean dryRun, Consumer<String> report) throws IOException {
-    Optional<String> configMap = SettingsCheck.sourceInPod(pod.at("spec"));
+    Optional<String> configMap = SettingsCheck.sourceInPod(Json.child(pod, "spec"));
     if (configMap.isEmpty()) {
       return false;
     }
@@ -169,10 +167,11 @@ public final class WorkingRevision {
       return false;
     }
     String path = core + "/configmaps/" + configMap.get();
-    Optional<Tree> stored = cluster.find(path);
-    Tree data = stored.orElse(Tree.EMPTY).at("data");
+    Optional<JsonObject> stored = cluster.find(path);
+    JsonObject data = Json.child(stored.orElse(new JsonObject()), "data");
     Map<String, @Nullable String> changes =
-        SettingsCheck.changes(settings.get(), SettingsCheck.variablesInPod(pod.at("spec")), data);
+        SettingsCheck.changes(
+            settings.get(), SettingsCheck.variablesInPod(Json.child(pod, "spec")), data);
     if (!changes.isEmpty() && !dryRun) {
       if (stored.isPresent()) {
         cluster.patch(path, Map.of("data", changes));
@@ -188,7 +187,9 @@ public final class WorkingRevision {
                 (value == null
                         ? (dryRun ? "Would remove " : "Removed ") + variable
                         : (dryRun ? "Would restore " : "Restored ") + variable + "=" + value)
-                    + (data.has(variable) ? ", which was " + data.text(variable) + "." : ".")));
+                    + (Json.has(data, variable)
+                        ? ", which was " + Json.text(data, variable) + "."
+                        : ".")));
     return !changes.isEmpty();
   }
 }

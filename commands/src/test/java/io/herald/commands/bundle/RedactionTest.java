@@ -2,7 +2,8 @@ package io.herald.commands.bundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.testing.CpuLimit;
 import io.herald.model.testing.TestProcess;
 import java.io.ByteArrayOutputStream;
@@ -28,8 +29,8 @@ class RedactionTest {
 
   @Test
   void object_keepsRelevantFields_andDropsPrivateOnes() {
-    Tree object =
-        Tree.parse(
+    JsonObject object =
+        Json.parse(
             """
             {"metadata": {"name": "web", "managedFields": [{"manager": "hidden"}],
               "annotations": {"metallb.io/address-pool": "lan", "team.example/owner": "hidden"}},
@@ -66,7 +67,7 @@ class RedactionTest {
         "{'metadata': {'name': 'bgpextras'}, 'data': {'extras': 'router bgp 1\\n key 1234567'}}",
       })
   void object_withAPasswordAnywhere_dropsIt(String json) {
-    assertThat(redaction.object(Tree.parse(json.replace('\'', '"'))).toString())
+    assertThat(redaction.object(Json.parse(json.replace('\'', '"'))).toString())
         .contains("(left out)")
         .doesNotContain("1234567", "MTIz");
   }
@@ -77,8 +78,9 @@ class RedactionTest {
     String text = "x".repeat(200_000);
     Map<String, Object> labels = new HashMap<>();
     IntStream.range(0, 50_000).forEach(i -> labels.put("label-" + i, "y"));
-    Tree object =
-        new Tree(Map.of("metadata", Map.of("labels", labels), "metadata2", Map.of("text", text)));
+    JsonObject object =
+        Json.object(
+            Map.of("metadata", Map.of("labels", labels), "metadata2", Map.of("text", text)));
 
     assertThat(redaction.object(object).toString().length())
         .isLessThan(3 * Redaction.MAX_OBJECT_CHARACTERS);

@@ -2,7 +2,7 @@ package io.herald.commands.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,7 +17,7 @@ class CiliumConfigMapTest {
   @ParameterizedTest
   @CsvSource({"nodeipam, '', true", "nodeipam, example.com/herald, false", "lbipam, '', false"})
   void nodeIpam_servesServicesWithoutAClass(String ipam, String name, boolean serves) {
-    var config = new CiliumConfigMap(new Tree(Map.of("default-lb-service-ipam", ipam)));
+    var config = new CiliumConfigMap(Json.object(Map.of("default-lb-service-ipam", ipam)));
     assertThat(config.assignsNodeAddresses(name)).isEqualTo(serves);
   }
 }

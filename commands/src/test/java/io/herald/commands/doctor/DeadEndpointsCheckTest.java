@@ -2,8 +2,9 @@ package io.herald.commands.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.Scene;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import java.util.List;
 import java.util.Optional;
@@ -12,10 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DeadEndpointsCheckTest {
-  private static final Tree POLICY =
-      Tree.parse("{\"spec\": {\"policyName\": \"herald-dead-endpoints\"}}");
-  private static final Tree ROLE =
-      Tree.parse(
+  private static final JsonObject POLICY =
+      Json.parse("{\"spec\": {\"policyName\": \"herald-dead-endpoints\"}}");
+  private static final JsonObject ROLE =
+      Json.parse(
           """
           {"metadata": {"name": "herald-dead-endpoints"},
            "rules": [{"resources": ["pods/status"], "verbs": ["patch"]}]}
@@ -28,8 +29,8 @@ class DeadEndpointsCheckTest {
 
   private static DeadEndpointsCheck.Permissions permissions(
       String namespace, boolean policy, String boundTo, String role) {
-    Tree binding =
-        Tree.parse(
+    JsonObject binding =
+        Json.parse(
             """
             {"metadata": {"name": "my-binding"}, "roleRef": {"name": "%s"},
              "subjects": [{"kind": "ServiceAccount", "name": "speaker", "namespace": "%s"}]}

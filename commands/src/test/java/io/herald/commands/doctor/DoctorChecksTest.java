@@ -2,9 +2,10 @@ package io.herald.commands.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.Scene;
 import io.herald.commands.client.ScrapedMetrics;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.view.SpeakerPod;
 import io.herald.view.SpeakerView;
@@ -42,8 +43,8 @@ public class DoctorChecksTest {
   }
 
   private static DoctorChecks.Input beside(String image, String rest) {
-    Tree workload =
-        Tree.parse(
+    JsonObject workload =
+        Json.parse(
             """
             {"metadata": {"namespace": "x", "name": "y"},
              "spec": {"template": {"spec": {"containers": [{"image": "%s"%s}]}}}}

@@ -2,7 +2,7 @@ package io.herald.commands.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
 import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the mistakes that {@code doctor} finds by comparing objects with each other. */
 class OverlookedEditsTest {
 
-  private static Tree tree(String json) {
-    return Tree.of(Json.parse(json.replace('\'', '"')));
+  private static JsonObject tree(String json) {
+    return Json.parse(json.replace('\'', '"'));
   }
 
-  private static Tree daemonSet(String tolerations) {
+  private static JsonObject daemonSet(String tolerations) {
     return tree(
         "{'metadata':{'namespace':'herald-system','name':'speaker'},'spec':{'template':{'spec':{'tolerations':[%s],'containers':[{'name':'speaker','env':[{'name':'HERALD_NODE_NAME'}],'envFrom':[{'configMapRef':{'name':'herald-settings'}}]}]}}}}"
             .formatted(tolerations));
@@ -37,7 +37,7 @@ class OverlookedEditsTest {
           {'operator':'Exists'}                               | false
           """)
   void untoleratedTaint_isNamedWithItsFix(String toleration, boolean named) {
-    Tree node =
+    JsonObject node =
         tree(
             "{'spec':{'taints':[{'key':'dedicated','value':'db','effect':'NoSchedule'},{'key':'node.kubernetes.io/unschedulable','effect':'NoSchedule'}]}}");
     Problem problem =
@@ -67,7 +67,7 @@ class OverlookedEditsTest {
 
   @Test
   void changedSetting_isReportedUntilTheSpeakersRestart() {
-    Tree configMap = tree("{'data':{'HERALD_LOG_LEVEL':'debug'}}");
+    JsonObject configMap = tree("{'data':{'HERALD_LOG_LEVEL':'debug'}}");
 
     assertThat(
             SettingsCheck.notApplied(

@@ -2,7 +2,8 @@ package io.herald.commands.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,8 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code doctor} finds in the speakers' settings. */
 class SettingsCheckTest {
-  private static final Tree DAEMON_SET =
-      Tree.parse(
+  private static final JsonObject DAEMON_SET =
+      Json.parse(
           """
           {"spec": {"template": {"spec": {"containers": [{
             "name": "speaker",
@@ -20,8 +21,8 @@ class SettingsCheckTest {
             "envFrom": [{"configMapRef": {"name": "herald-settings"}}],
             "ports": [{"name": "management", "containerPort": 8558}]}]}}}}
           """);
-  private static final Tree ROLE =
-      Tree.parse(
+  private static final JsonObject ROLE =
+      Json.parse(
           """
           {"rules": [
             {"resources": ["configmaps"], "resourceNames": ["config"], "verbs": ["list"]},
@@ -32,7 +33,7 @@ class SettingsCheckTest {
   private static List<Problem> findings(String variable, String value) {
     return SettingsCheck.findings(
         DAEMON_SET,
-        Tree.parse(
+        Json.parse(
             "{\"metadata\": {\"name\": \"herald-settings\"}, \"data\": {\"%s\": \"%s\"}}"
                 .formatted(variable, value)),
         List.of(ROLE));
@@ -41,7 +42,7 @@ class SettingsCheckTest {
   @Test
   void source_isTheConfigMapOfTheVariables() {
     assertThat(SettingsCheck.source(DAEMON_SET)).contains("herald-settings");
-    assertThat(SettingsCheck.source(Tree.EMPTY)).isEmpty();
+    assertThat(SettingsCheck.source(new JsonObject())).isEmpty();
   }
 
   @ParameterizedTest

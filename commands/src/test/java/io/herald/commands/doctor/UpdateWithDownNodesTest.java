@@ -2,9 +2,10 @@ package io.herald.commands.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.client.UpdateWithDownNodes;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.util.ArrayList;
@@ -26,15 +27,15 @@ class UpdateWithDownNodesTest {
       "'affinity': {'nodeAffinity': {'requiredDuringSchedulingIgnoredDuringExecution':"
           + " {'nodeSelectorTerms': [{'matchFields': [{'values': ['%s']}]}]}}}";
 
-  private static Tree tree(String format, Object... values) {
-    return Tree.parse(format.formatted(values).replace('\'', '"'));
+  private static JsonObject tree(String format, Object... values) {
+    return Json.parse(format.formatted(values).replace('\'', '"'));
   }
 
   /**
    * The status has the observed generation, and the numbers of desired, scheduled and ready pods.
    */
   private static UpdateWithDownNodes update(String pods, String down, String status, String limit) {
-    List<Tree> objects = new ArrayList<>();
+    List<JsonObject> objects = new ArrayList<>();
     String[] states = pods.split(" +", -1);
     for (int i = 0; i < states.length; i++) {
       String state = states[i];
@@ -57,7 +58,7 @@ class UpdateWithDownNodesTest {
       }
     }
     String[] numbers = status.split(" ", -1);
-    Tree daemonSet =
+    JsonObject daemonSet =
         tree(
             """
             {'metadata': {'namespace': 'lb', 'generation': 2, 'annotations': {'deprecated.daemonset.template.generation': '2'}},
@@ -152,10 +153,10 @@ class UpdateWithDownNodesTest {
   void withoutThePermissionForRevisions_podsAndStatusShowWhatIsOutdated(
       String pods, int updated, int outdated) {
     var known = update(pods, "c", "2 3 3 2", "1");
-    var daemonSet = known.daemonSet().json();
+    var daemonSet = known.daemonSet().deepCopy();
     daemonSet.getAsJsonObject("status").addProperty("updatedNumberScheduled", updated);
 
-    var update = new UpdateWithDownNodes(Tree.of(daemonSet), known.pods(), known.down(), List.of());
+    var update = new UpdateWithDownNodes(daemonSet, known.pods(), known.down(), List.of());
 
     assertThat(update.outdated()).hasSize(outdated);
   }

@@ -10,7 +10,7 @@ import io.herald.commands.Scene;
 import io.herald.commands.doctor.DoctorChecks;
 import io.herald.commands.doctor.DoctorChecksTest;
 import io.herald.commands.preview.AllocatorDecisions;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.Service;
 import io.herald.view.SpeakerView;
@@ -178,17 +178,17 @@ class DiagnosisTest {
 
   @Test
   void externalIps_areExplained() {
-    assertThat(Diagnosis.ofExternalIps(Tree.parse("{\"spec\": {}}"))).isEmpty();
+    assertThat(Diagnosis.ofExternalIps(Json.parse("{\"spec\": {}}"))).isEmpty();
     assertThat(
             Diagnosis.ofExternalIps(
-                Tree.parse(
+                Json.parse(
                     "{\"metadata\": {\"annotations\": {\"herald.io/announce-foreign\": \"true\"}},"
                         + " \"spec\": {\"externalIPs\": [\"10.0.0.1\"]}}")))
         .as("they are announced, or the diagnosis says why not")
         .isEmpty();
     assertThat(
             Diagnosis.ofExternalIps(
-                Tree.parse("{\"spec\": {\"externalIPs\": [\"10.0.0.1\", \"10.0.0.2\"]}}")))
+                Json.parse("{\"spec\": {\"externalIPs\": [\"10.0.0.1\", \"10.0.0.2\"]}}")))
         .hasValueSatisfying(
             text ->
                 assertThat(text)

@@ -5,15 +5,16 @@ import static io.herald.commands.Scene.POOL;
 import static io.herald.commands.Scene.WEB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.allocator.explain.ServiceExplainer;
 import io.herald.commands.Scene;
 import io.herald.commands.preview.AllocatorDecisions;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.documents.DocumentException;
 import io.herald.kubernetes.documents.DocumentReader;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.ProbeTarget;
@@ -104,7 +105,7 @@ class ServiceMistakesTest {
   /** Returns the answer for {@code explain} as it arrives over HTTP. */
   private static ServiceAnswer answer(DecisionPass pass) {
     var answer = ServiceExplainer.explain(pass, new ServiceKey("default", "web")).orElseThrow();
-    return Records.read(Tree.parse(Records.write(answer).toString()).fields(), ServiceAnswer.class);
+    return Records.read(Json.parse(Records.write(answer).toString()), ServiceAnswer.class);
   }
 
   private static String ofClass(String objects, String name) {
@@ -241,8 +242,8 @@ class ServiceMistakesTest {
     assertThat(hints).hasSize(expected == null ? 0 : 1).allMatch(hint -> hint.contains(expected));
   }
 
-  private static Tree tree(String yaml) throws DocumentException {
-    return Tree.of(DocumentReader.read("test", yaml).get(0).content());
+  private static JsonObject tree(String yaml) throws DocumentException {
+    return DocumentReader.read("test", yaml).get(0).content();
   }
 
   @Test

@@ -6,8 +6,9 @@ import static io.herald.commands.install.InstallFixtures.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.doctor.CiliumConfigMap;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.view.Speakers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,13 +26,13 @@ class InstallChecksTest {
 
   private String version = "v1.31.0";
   private String kubeProxy = "mode: iptables";
-  private final List<Tree> speakers = new ArrayList<>();
-  private final List<Tree> workloads = new ArrayList<>();
-  private final List<Tree> nodes = new ArrayList<>();
+  private final List<JsonObject> speakers = new ArrayList<>();
+  private final List<JsonObject> workloads = new ArrayList<>();
+  private final List<JsonObject> nodes = new ArrayList<>();
   private final List<String> finalized = new ArrayList<>();
   private final List<String> webhooks = new ArrayList<>();
-  private final List<Tree> pools = new ArrayList<>();
-  private Tree settings = Tree.EMPTY;
+  private final List<JsonObject> pools = new ArrayList<>();
+  private JsonObject settings = new JsonObject();
   private String loadedImage = "";
   private CiliumConfigMap cilium = CiliumConfigMap.UNKNOWN;
 
@@ -56,7 +57,7 @@ class InstallChecksTest {
 
   private String check(String line) {
     InstallOptions options = options(line);
-    Tree manifest =
+    JsonObject manifest =
         daemonSet(
             "nodeSelector: {kubernetes.io/os: linux}, tolerations: [{key: control-plane, operator: Exists}]");
     List<String> lines = new ArrayList<>();
@@ -152,7 +153,8 @@ class InstallChecksTest {
       String config, String override, String workload, String system, String line, boolean ebpf) {
     cilium =
         new CiliumConfigMap(
-            yaml("data: " + config).at("data"), List.of(yaml("data: " + override).at("data")));
+            Json.child(yaml("data: " + config), "data"),
+            List.of(Json.child(yaml("data: " + override), "data")));
     workloads.add(yaml("metadata: {name: " + workload + "}"));
     nodes.add(yaml("status: {nodeInfo: {osImage: " + system + "}}"));
 

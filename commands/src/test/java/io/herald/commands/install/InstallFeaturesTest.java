@@ -5,7 +5,8 @@ import static io.herald.commands.install.InstallFixtures.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.herald.kubernetes.access.Tree;
+import com.google.gson.JsonObject;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,7 @@ class InstallFeaturesTest {
           """)
   void optionsThatAreNotGiven_keepTheirInstalledValues(
       String variables, String options, String overlay, InstallFeatures.Rules rules) {
-    Optional<Tree> installed =
+    Optional<JsonObject> installed =
         Optional.of(speakers(variables)).filter(unused -> !variables.equals("none"));
 
     InstallFeatures features = InstallFeatures.of(options(options), installed);
@@ -73,19 +74,19 @@ class InstallFeaturesTest {
           """)
   void variable_isSetToFalse_ifTheOperatorDidSo_orIfItWouldDefeatAnOption(
       String applied, String variables, String setting, String line, String expected) {
-    Tree installed = InstallFixtures.appliedFrom(speakers(applied), speakers(variables));
+    JsonObject installed = InstallFixtures.appliedFrom(speakers(applied), speakers(variables));
     InstallOptions options = options(line);
     InstallFeatures features = InstallFeatures.of(options, Optional.of(installed));
-    Tree settings = new Tree(Map.of("HERALD_" + setting, "true"));
+    JsonObject settings = Json.object(Map.of("HERALD_" + setting, "true"));
 
     List<String> names = FeatureVariables.keptOff(options, features, installed, settings);
 
     assertThat(String.join(" ", names).replace("HERALD_", "")).isEqualTo(expected);
-    Tree edited =
+    JsonObject edited =
         new OperatorEdits.Edited(speakers(applied), List.of()).withFalse(names).daemonSet();
     assertThat(FeatureVariables.of(edited).env())
-        .filteredOn(variable -> variable.text("value").equals("false"))
-        .extracting(variable -> variable.text("name"))
+        .filteredOn(variable -> Json.text(variable, "value").equals("false"))
+        .extracting(variable -> Json.text(variable, "name"))
         .isEqualTo(names);
   }
 
@@ -106,7 +107,7 @@ class InstallFeaturesTest {
    * Returns a DaemonSet whose speaker has these variables, which are "true" by default. The word
    * "zebra" adds FRR's container, with a variable that must not count.
    */
-  private static Tree speakers(String variables) {
+  private static JsonObject speakers(String variables) {
     String env =
         variables
             .replace("zebra", "")

@@ -2,7 +2,6 @@ package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
 import io.herald.commands.client.InstallRecord;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.documents.DocumentReader;
 import io.herald.model.json.Json;
 import java.io.IOException;
@@ -18,28 +17,28 @@ final class InstallFixtures {
         new InstallOptions(), line.isBlank() ? new String[0] : line.split(" +"));
   }
 
-  static Tree yaml(String text) {
+  static JsonObject yaml(String text) {
     try {
-      return Tree.of(DocumentReader.read("test", text).get(0).content());
+      return DocumentReader.read("test", text).get(0).content();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Returns the speakers' DaemonSet with these fields in its pod's spec. */
-  static Tree daemonSet(String podSpec) {
+  static JsonObject daemonSet(String podSpec) {
     return yaml(
         "{metadata: {name: speaker, namespace: herald-system}, spec: {template: {spec: {%s}}}}"
             .formatted(podSpec));
   }
 
   /** Returns {@code live} with the record that {@code manifest} was last applied to it. */
-  static Tree appliedFrom(Tree manifest, Tree live) {
-    JsonObject object = live.json();
+  static JsonObject appliedFrom(JsonObject manifest, JsonObject live) {
+    JsonObject object = live.deepCopy();
     Json.child(object, "metadata")
         .add(
             "annotations",
-            Json.object(Json.field(InstallRecord.LAST_APPLIED, manifest.json().toString())));
-    return Tree.of(object);
+            Json.object(Json.field(InstallRecord.LAST_APPLIED, manifest.toString())));
+    return object;
   }
 }

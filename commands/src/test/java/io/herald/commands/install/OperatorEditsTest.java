@@ -6,7 +6,6 @@ import static io.herald.commands.install.InstallFixtures.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,7 @@ class OperatorEditsTest {
           """)
   void editedFieldsAreKept_andTheOthersFollowTheNewVersion(
       String applied, String live, String next, String options, String result) {
-    Tree installed = appliedFrom(daemonSet(applied), daemonSet(live));
+    JsonObject installed = appliedFrom(daemonSet(applied), daemonSet(live));
 
     assertThat(
             OperatorEdits.addTo(daemonSet(next), Optional.of(installed), options(options))
@@ -44,13 +43,12 @@ class OperatorEditsTest {
 
   @Test
   void recordThatVersion06HasOverwritten_isNotTakenForTheDefaults() {
-    Tree live = daemonSet("nodeSelector: {role: edge}");
-    JsonObject copy = live.json();
+    JsonObject live = daemonSet("nodeSelector: {role: edge}");
+    JsonObject copy = live.deepCopy();
     Json.child(copy, "metadata").addProperty("uid", "1");
 
     var edited =
-        OperatorEdits.addTo(
-            daemonSet(""), Optional.of(appliedFrom(Tree.of(copy), live)), options(""));
+        OperatorEdits.addTo(daemonSet(""), Optional.of(appliedFrom(copy, live)), options(""));
 
     assertThat(edited.daemonSet()).isEqualTo(live);
     assertThat(edited.kept()).containsExactly("nodeSelector");

@@ -78,7 +78,7 @@ class DrainLabelledNodesTest {
   }
 
   private Map<String, String> metadata(String object, String field) {
-    return Json.map(Json.child(cluster.get(object), "metadata"), field);
+    return Json.map(cluster.get(object), "metadata", field);
   }
 
   /** Among equal nodes the allocator moves an address only to the one that its Service prefers. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.client.ManagingTool;
 import io.herald.commands.client.ManagingTool.Kind;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
@@ -103,6 +103,6 @@ class FixAdviceTest {
   }
 
   private static Problem read(String json) {
-    return Records.read(Tree.parse(json).fields(), Problem.class);
+    return Records.read(Json.parse(json), Problem.class);
   }
 }

@@ -10,8 +10,8 @@ import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.explain.ProblemEvents;
 import io.herald.commands.Scene;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.api.Event;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.Problem;
@@ -151,7 +151,7 @@ class ProblemListTest {
   void rebootedNodeWhoseSpeakerWaits_isNotReportedAsDown() {
     var pod =
         SpeakerPod.of(
-            Tree.parse(
+            Json.parse(
                 """
         {"metadata": {"namespace": "herald-system", "name": "speaker-n2"}, "spec": {"nodeName": "n2"},
          "status": {"containerStatuses": [{"name": "speaker", "ready": false, "state": {"running": {}}}]}}
@@ -239,7 +239,7 @@ class ProblemListTest {
       int age, int restarts, String reason, String severity) {
     SpeakerPod pod =
         SpeakerPod.of(
-            Tree.parse(
+            Json.parse(
                 """
                 {"metadata": {"namespace": "herald-system", "creationTimestamp": "%s"}, "spec": {"nodeName": "n2"},
                  "status": {"containerStatuses": [{"name": "speaker", "restartCount": %d, "state": {"waiting": {"reason": "%s"}}}]}}

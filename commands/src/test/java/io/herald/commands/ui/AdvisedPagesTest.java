@@ -3,9 +3,10 @@ package io.herald.commands.ui;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.google.gson.JsonObject;
 import io.herald.commands.client.ManagingTool;
 import io.herald.commands.report.FixAdvice;
-import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.problem.Fix;
 import io.herald.model.state.NodeProblems;
@@ -33,11 +34,12 @@ class AdvisedPagesTest {
     var fault = new WireFault("kind", "eth0", "why", Fix.setting("HERALD_X", "false"));
     var problems = Records.write(NodeProblems.ofInterfaces("n1", List.of(fault)));
 
-    Tree page = Tree.parse(read(PageFile.DATA, "{\"epoch\": 7, \"problems\": " + problems + "}"));
+    JsonObject page =
+        Json.parse(read(PageFile.DATA, "{\"epoch\": 7, \"problems\": " + problems + "}"));
 
-    assertThat(page.number("epoch")).isEqualTo(7);
-    assertThat(page.objects("problems"))
-        .map(problem -> problem.text("message") + "; " + problem.text("fix"))
+    assertThat(Json.number(page, "epoch")).isEqualTo(7);
+    assertThat(Json.objects(page, "problems"))
+        .map(problem -> Json.text(problem, "message") + "; " + Json.text(problem, "fix"))
         .containsExactly(
             "why; set HERALD_X=false in the Helm value settings. Change Herald's values with helm upgrade, because the Helm release lb manages Herald");
   }

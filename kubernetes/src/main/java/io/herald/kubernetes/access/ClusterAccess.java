@@ -6,7 +6,7 @@ import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.client.Timeouts;
-import io.herald.model.json.RestrictedGson;
+import io.herald.model.json.Json;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,12 +42,12 @@ public final class ClusterAccess implements AutoCloseable {
     return connection.server();
   }
 
-  public Tree get(String path) throws AccessException {
-    return ask("read", path, () -> Tree.of(connection.get(path, Map.of(), Timeouts.REQUEST)));
+  public JsonObject get(String path) throws AccessException {
+    return ask("read", path, () -> connection.get(path, Map.of(), Timeouts.REQUEST));
   }
 
   /** Returns all objects of the collection at {@code path}, such as {@code /api/v1/nodes}. */
-  public List<Tree> list(String path) throws AccessException {
+  public List<JsonObject> list(String path) throws AccessException {
     return list(path, Map.of());
   }
 
@@ -55,9 +55,9 @@ public final class ClusterAccess implements AutoCloseable {
    * Returns the objects of the collection at {@code path} that match the query parameters, such as
    * {@code labelSelector}.
    */
-  public List<Tree> list(String path, Map<String, String> query) throws AccessException {
-    List<Tree> objects = new ArrayList<>();
-    each(path, query, object -> objects.add(Tree.of(object)));
+  public List<JsonObject> list(String path, Map<String, String> query) throws AccessException {
+    List<JsonObject> objects = new ArrayList<>();
+    each(path, query, object -> objects.add(object));
     return objects;
   }
 
@@ -75,21 +75,21 @@ public final class ClusterAccess implements AutoCloseable {
    * removes its field.
    */
   public void patch(String path, Map<String, ?> change) throws AccessException {
-    write("change", "PATCH", path, change, ApiConnection.MERGE_PATCH);
+    write("change", "PATCH", path, Json.object(change), ApiConnection.MERGE_PATCH);
   }
 
   /** Applies a strategic merge patch, such as the data of a ControllerRevision. */
-  public void patchStrategically(String path, Tree change) throws AccessException {
-    write("change", "PATCH", path, change.fields(), ApiConnection.STRATEGIC_PATCH);
+  public void patchStrategically(String path, JsonObject change) throws AccessException {
+    write("change", "PATCH", path, change, ApiConnection.STRATEGIC_PATCH);
   }
 
   /** Creates an object in the collection at {@code path}. */
-  public Tree create(String path, Map<String, ?> object) throws AccessException {
-    return Tree.of(write("create", "POST", path, object, ApiConnection.OBJECT));
+  public JsonObject create(String path, Map<String, ?> object) throws AccessException {
+    return write("create", "POST", path, Json.object(object), ApiConnection.OBJECT);
   }
 
   /** Returns the object at {@code path}, or empty if it or its kind does not exist. */
-  public Optional<Tree> find(String path) throws AccessException {
+  public Optional<JsonObject> find(String path) throws AccessException {
     try {
       return Optional.of(get(path));
     } catch (AccessException e) {
@@ -101,20 +101,17 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /** Replaces the whole object at {@code path}. */
-  public void replace(String path, Tree object) throws AccessException {
-    write("change", "PUT", path, object.fields(), ApiConnection.OBJECT);
+  public void replace(String path, JsonObject object) throws AccessException {
+    write("change", "PUT", path, object, ApiConnection.OBJECT);
   }
 
   /** Deletes the object at {@code path}, without waiting until it is gone. */
   public void delete(String path) throws AccessException {
-    write("delete", "DELETE", path, Map.of(), ApiConnection.OBJECT);
+    write("delete", "DELETE", path, new JsonObject(), ApiConnection.OBJECT);
   }
 
-  private JsonObject write(
-      String what, String method, String path, Map<String, ?> content, String type)
+  private JsonObject write(String what, String method, String path, JsonObject body, String type)
       throws AccessException {
-    JsonObject body =
-        RestrictedGson.builder().serializeNulls().create().toJsonTree(content).getAsJsonObject();
     return ask(what, path, () -> connection.write(method, path, body, type, Timeouts.REQUEST));
   }
 

@@ -148,7 +148,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
   /** Converts the Status object in a watch's {@code ERROR} event into a problem. */
   public static ApiProblem ofStatus(JsonObject status) {
     int code = Json.number(status, "code");
-    int seconds = Json.number(Json.child(status, "details"), "retryAfterSeconds");
+    int seconds = Json.number(status, "details", "retryAfterSeconds");
     ApiProblem problem = ofStatus(code == 0 ? 500 : code, Json.text(status, "message"), Map.of());
     return seconds <= 0
         ? problem

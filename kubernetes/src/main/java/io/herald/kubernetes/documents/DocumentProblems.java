@@ -116,7 +116,7 @@ public final class DocumentProblems {
     } else if (document.apiVersion().equals("v1") && kind.equals("ConfigMap")) {
       checkConfigMap(document);
       if (document.name().equals(BgpExtras.NAME)) {
-        String extras = Json.text(Json.child(document.content(), "data"), BgpExtras.KEY);
+        String extras = Json.text(document.content(), "data", BgpExtras.KEY);
         BgpExtras.warning(document.ref(), extras).ifPresent(problems::add);
       }
     } else {
@@ -267,7 +267,7 @@ public final class DocumentProblems {
     ObjectRef object = document.ref();
     List<String> versions = CustomResourceReader.versions(object.kind());
     if (object.kind().equals("AddressPool")) {
-      boolean isBgp = Json.text(Json.child(document.content(), "spec"), "protocol").equals("bgp");
+      boolean isBgp = Json.text(document.content(), "spec", "protocol").equals("bgp");
       add(
           document,
           "kind",

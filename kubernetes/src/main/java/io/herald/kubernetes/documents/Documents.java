@@ -224,8 +224,7 @@ public final class Documents {
             d ->
                 CustomResourceReader.reads(d.ref())
                     || (d.kind().equals("Service")
-                        && Json.text(Json.child(d.content(), "spec"), "type")
-                            .equals("LoadBalancer")))
+                        && Json.text(d.content(), "spec", "type").equals("LoadBalancer")))
         .toList();
   }
 

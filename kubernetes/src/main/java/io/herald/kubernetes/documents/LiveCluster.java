@@ -93,7 +93,7 @@ public final class LiveCluster {
       cluster.each(
           "/api/v1/pods",
           Map.of("labelSelector", "app.kubernetes.io/name=herald"),
-          pod -> found.add(Json.text(Json.child(pod, "metadata"), "namespace")));
+          pod -> found.add(Json.text(pod, "metadata", "namespace")));
     } catch (AccessException e) {
       if (!e.isUnauthorizedOrForbidden() && !e.isNotFound()) {
         throw e;

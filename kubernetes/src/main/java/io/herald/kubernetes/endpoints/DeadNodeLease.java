@@ -97,8 +97,7 @@ final class DeadNodeLease {
               NAME);
       return Set.of(node);
     }
-    Map<String, String> entries =
-        new HashMap<>(Json.map(Json.child(lease, "metadata"), "annotations"));
+    Map<String, String> entries = new HashMap<>(Json.map(lease, "metadata", "annotations"));
     entries.keySet().removeIf(name -> !name.startsWith(PREFIX));
     List<String> expired =
         entries.keySet().stream().filter(name -> isExpired(entries.get(name), now)).toList();

@@ -101,7 +101,7 @@ final class EndpointSurvey {
 
   void add(JsonObject slice) {
     JsonObject metadata = Json.child(slice, "metadata");
-    String name = Json.text(Json.child(metadata, "labels"), SERVICE_NAME);
+    String name = Json.text(metadata, "labels", SERVICE_NAME);
     ServiceKey service = new ServiceKey(Json.text(metadata, "namespace"), name);
     if (name.isEmpty() || leftOut.contains(service.namespace())) {
       return;

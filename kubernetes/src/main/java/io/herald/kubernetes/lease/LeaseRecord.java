@@ -120,7 +120,7 @@ record LeaseRecord(JsonObject object) {
   }
 
   private String text(String field) {
-    return Json.text(Json.child(object, "spec"), field);
+    return Json.text(object, "spec", field);
   }
 
   private long number(String field) {

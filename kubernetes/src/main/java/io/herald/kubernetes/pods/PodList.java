@@ -50,7 +50,7 @@ public record PodList(List<Pod> pods) {
           Json.text(metadata, "name"),
           Json.text(spec, "nodeName"),
           Json.text(status, "podIP"),
-          Json.text(Json.child(metadata, "labels"), "controller-revision-hash"),
+          Json.text(metadata, "labels", "controller-revision-hash"),
           created.isEmpty() ? Instant.EPOCH : Instant.parse(created),
           Json.text(status, "phase").equals("Pending"),
           Json.objects(status, "conditions").stream()
@@ -62,7 +62,7 @@ public record PodList(List<Pod> pods) {
               .sum(),
           Json.objects(spec, "containers").stream()
               .filter(container -> Json.text(container, "name").equals("speaker"))
-              .map(container -> Json.child(Json.child(container, "resources"), "limits"))
+              .map(container -> Json.child(container, "resources", "limits"))
               .map(limits -> Json.text(limits, "memory"))
               .findFirst()
               .orElse(""));

@@ -110,7 +110,7 @@ public record SpeakerDaemonSet(
   private static boolean mayHaveNodeRules(JsonObject container) {
     JsonObject security = Json.child(container, "securityContext");
     return Json.text(security, "privileged").equals("true")
-        || Json.texts(Json.child(security, "capabilities"), "add").stream()
+        || Json.texts(security, "capabilities", "add").stream()
             .anyMatch(capability -> capability.endsWith("NET_ADMIN") || capability.equals("ALL"))
         || Json.objects(container, "env").stream()
             .filter(variable -> NODE_RULES_SETTINGS.contains(Json.text(variable, "name")))
@@ -146,17 +146,14 @@ public record SpeakerDaemonSet(
     // conclusive, because desiredNumberScheduled is also 0 while all nodes are tainted.
     boolean noneDesired =
         sets.get().stream()
-            .allMatch(
-                set -> Json.text(Json.child(set, "status"), "desiredNumberScheduled").equals("0"));
+            .allMatch(set -> Json.text(set, "status", "desiredNumberScheduled").equals("0"));
     return pods.isEmpty()
         || (noneDesired && allNodes().stream().noneMatch(node -> selects(pods, node)));
   }
 
   /** Returns the pod spec from the template of each DaemonSet. */
   private static List<JsonObject> podSpecs(List<JsonObject> sets) {
-    return sets.stream()
-        .map(set -> Json.child(Json.child(Json.child(set, "spec"), "template"), "spec"))
-        .toList();
+    return sets.stream().map(set -> Json.child(set, "spec", "template", "spec")).toList();
   }
 
   private List<JsonObject> nodesNamed(String node) throws IOException {
@@ -182,7 +179,7 @@ public record SpeakerDaemonSet(
    * automatically or Kubernetes removes them by itself.
    */
   private static boolean toleratesTaints(JsonObject pod, JsonObject node) {
-    return Json.objects(Json.child(node, "spec"), "taints").stream()
+    return Json.objects(node, "spec", "taints").stream()
         .filter(taint -> !Json.text(taint, "effect").equals("PreferNoSchedule"))
         .filter(taint -> !Json.text(taint, "key").startsWith("node.kubernetes.io/"))
         .allMatch(
@@ -254,12 +251,11 @@ public record SpeakerDaemonSet(
    * affinity.
    */
   private static boolean canRunOn(JsonObject pod, JsonObject node) {
-    Map<String, String> labels = Json.map(Json.child(node, "metadata"), "labels");
-    JsonObject affinity = Json.child(Json.child(pod, "affinity"), "nodeAffinity");
+    Map<String, String> labels = Json.map(node, "metadata", "labels");
+    JsonObject affinity = Json.child(pod, "affinity", "nodeAffinity");
     List<JsonObject> terms =
         Json.objects(
-            Json.child(affinity, "requiredDuringSchedulingIgnoredDuringExecution"),
-            "nodeSelectorTerms");
+            affinity, "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms");
     return new LabelSelector(Json.map(pod, "nodeSelector"), List.of()).matches(labels)
         && (terms.isEmpty() || terms.stream().anyMatch(term -> selector(term).matches(labels)));
   }

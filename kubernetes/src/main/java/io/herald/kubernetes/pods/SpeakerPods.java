@@ -37,7 +37,7 @@ public record SpeakerPods(ServiceAccountClient account, String namespace, String
     List<PodList.Pod> pods = new ArrayList<>();
     forEachPod(
         pod -> {
-          if (!TERMINAL_PHASES.contains(Json.text(Json.child(pod, "status"), "phase"))) {
+          if (!TERMINAL_PHASES.contains(Json.text(pod, "status", "phase"))) {
             pods.add(PodList.Pod.of(pod));
           }
         });
@@ -71,7 +71,7 @@ public record SpeakerPods(ServiceAccountClient account, String namespace, String
       }
       JsonObject page = list(listing, next);
       read(listing, page, action);
-      next = Json.text(Json.child(page, "metadata"), "continue");
+      next = Json.text(page, "metadata", "continue");
     } while (!next.isEmpty());
   }
 

@@ -51,7 +51,7 @@ public final class ExtrasReader {
   }
 
   private ExtrasAnswer extras(JsonObject configMap) {
-    String uid = Json.text(Json.child(configMap, "metadata"), "uid");
+    String uid = Json.text(configMap, "metadata", "uid");
     ObjectRef found = new ObjectRef("v1", "ConfigMap", expected.namespace(), NAME, uid);
     JsonObject data = Json.child(configMap, "data");
     return new ExtrasAnswer(

@@ -52,7 +52,7 @@ public final class PasswordReader {
       return PasswordAnswer.refused(
           "Secret \"%s\" is of type \"%s\", not %s".formatted(name, type, TYPE));
     }
-    String encoded = Json.text(Json.child(secret, "data"), KEY);
+    String encoded = Json.text(secret, "data", KEY);
     if (encoded.isEmpty()) {
       return PasswordAnswer.refused("Secret \"" + name + "\" has no key \"" + KEY + "\"");
     }

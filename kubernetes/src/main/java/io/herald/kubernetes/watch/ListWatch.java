@@ -210,7 +210,7 @@ public final class ListWatch<T> implements AutoCloseable {
       case "DELETED" -> sink.remove(kind.read().apply(object));
       default -> {} // A BOOKMARK event only advances the resource version.
     }
-    String seen = Json.text(Json.child(object, "metadata"), "resourceVersion");
+    String seen = Json.text(object, "metadata", "resourceVersion");
     if (!seen.isEmpty()) {
       version = seen;
     }

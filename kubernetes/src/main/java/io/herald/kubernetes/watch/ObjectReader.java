@@ -118,7 +118,7 @@ public final class ObjectReader {
     JsonObject status = Json.child(object, "status");
 
     boolean leaving =
-        Json.objects(Json.child(object, "spec"), "taints").stream()
+        Json.objects(object, "spec", "taints").stream()
             .anyMatch(taint -> LEAVING_TAINTS.contains(Json.text(taint, "key")));
     return new Node(
             Json.text(metadata(object), "name"),
@@ -126,7 +126,7 @@ public final class ObjectReader {
             hasCondition(status, "NetworkUnavailable", "True"),
             leaving,
             internalAddresses(status))
-        .withUnschedulable(Json.text(Json.child(object, "spec"), "unschedulable").equals("true"))
+        .withUnschedulable(Json.text(object, "spec", "unschedulable").equals("true"))
         .withDrained(Json.child(metadata(object), "annotations").has(Node.DRAINED_ANNOTATION))
         // Record only Ready=Unknown, which means that the kubelet has stopped reporting.
         // Ready=False is ignored, because a restarting kubelet posts it briefly.
@@ -257,7 +257,7 @@ public final class ObjectReader {
   }
 
   private static String condition(JsonObject endpoint, String name) {
-    return Json.text(Json.child(endpoint, "conditions"), name);
+    return Json.text(endpoint, "conditions", name);
   }
 
   static Map<String, String> labels(JsonObject object) {
@@ -297,10 +297,9 @@ public final class ObjectReader {
     String known = asWritten && !written.isEmpty() ? written : "metallb.io/" + kind.version();
     return new ResourceSource(
             ref(known, kind.kind(), object), labels(object), Json.child(object, "spec"), asWritten)
-        .withGateway(Json.text(Json.child(metadata(object), "annotations"), AddressPool.GATEWAY))
-        .withReservations(
-            Json.text(Json.child(metadata(object), "annotations"), AddressPool.RESERVATIONS))
-        .withNetwork(NetworkStateJson.read(Json.child(Json.child(object, "status"), "network")));
+        .withGateway(Json.text(metadata(object), "annotations", AddressPool.GATEWAY))
+        .withReservations(Json.text(metadata(object), "annotations", AddressPool.RESERVATIONS))
+        .withNetwork(NetworkStateJson.read(Json.child(object, "status", "network")));
   }
 
   private static ObjectRef ref(String apiVersion, String kind, JsonObject object) {

@@ -88,7 +88,7 @@ public final class ServiceAnnotations {
    * warning, because Helm charts often copy annotations to them.
    */
   public static Map<String, IneffectiveField> ignored(JsonObject service) {
-    JsonObject annotations = Json.child(Json.child(service, "metadata"), "annotations");
+    JsonObject annotations = Json.child(service, "metadata", "annotations");
     JsonObject spec = Json.child(service, "spec");
     if (!Set.of("", "ClusterIP", "NodePort").contains(Json.text(spec, "type"))
         || Json.text(spec, "clusterIP").equals("None")

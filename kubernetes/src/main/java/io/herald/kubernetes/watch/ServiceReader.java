@@ -105,7 +105,7 @@ final class ServiceReader {
     JsonObject metadata = metadata(object);
     JsonObject spec = Json.child(object, "spec");
     JsonObject status = Json.child(object, "status");
-    List<JsonObject> entries = Json.objects(Json.child(status, "loadBalancer"), "ingress");
+    List<JsonObject> entries = Json.objects(status, "loadBalancer", "ingress");
     List<IpAddress> addresses =
         addresses(entries.stream().map(entry -> Json.text(entry, "ip")).toList());
     boolean loadBalancer = "LoadBalancer".equals(Json.text(spec, "type"));
@@ -171,7 +171,7 @@ final class ServiceReader {
 
   private static List<String> sourceRanges(JsonObject metadata, JsonObject spec) {
     List<String> field = Json.texts(spec, "loadBalancerSourceRanges");
-    String annotation = Json.text(Json.child(metadata, "annotations"), SOURCE_RANGES);
+    String annotation = Json.text(metadata, "annotations", SOURCE_RANGES);
     return field.isEmpty() && !annotation.isBlank() ? List.of(annotation.split(",", -1)) : field;
   }
 
@@ -211,8 +211,7 @@ final class ServiceReader {
   private static boolean announcesForeign(JsonObject metadata) {
     return "true"
         .equalsIgnoreCase(
-            Json.text(
-                Json.child(metadata, "annotations"), ServiceAnnotation.ANNOUNCE_FOREIGN.key()));
+            Json.text(metadata, "annotations", ServiceAnnotation.ANNOUNCE_FOREIGN.key()));
   }
 
   private static List<IpAddress> externalIps(JsonObject spec) {

@@ -211,6 +211,6 @@ final class ConfigurationStates {
   }
 
   private static String name(JsonObject object) {
-    return Json.text(Json.child(object, "metadata"), "name");
+    return Json.text(object, "metadata", "name");
   }
 }

@@ -70,7 +70,7 @@ final class ObjectConditions {
       Map<String, List<ConfigurationProblem>> problems, List<JsonObject> objects, Instant now) {
     List<Patch> patches = new ArrayList<>();
     for (JsonObject object : objects) {
-      String name = Json.text(Json.child(object, "metadata"), "name");
+      String name = Json.text(object, "metadata", "name");
       JsonObject before = Json.child(object, "status");
       Map<String, Condition> conditions = Conditions.read(before);
       Map<String, Condition> next = new LinkedHashMap<>(conditions);

@@ -29,7 +29,7 @@ record ServiceStatusObject(Optional<Subject> labelSubject, Optional<ServiceStatu
   private static final int MAX_LABEL_LENGTH = 63;
 
   static ServiceStatusObject read(ServiceStatusKind kind, JsonObject object) {
-    JsonObject labels = Json.child(Json.child(object, "metadata"), "labels");
+    JsonObject labels = Json.child(object, "metadata", "labels");
     JsonObject status = Json.child(object, "status");
     return new ServiceStatusObject(
         subject(labels, SERVICE_NAMESPACE, SERVICE_NAME, NODE),

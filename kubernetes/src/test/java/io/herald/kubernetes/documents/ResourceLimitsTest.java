@@ -32,10 +32,10 @@ class ResourceLimitsTest {
     kind = tested;
     Path file = Path.of("../manifests/base/crds", kind.plural() + ".yaml");
     JsonObject crd = DocumentReader.read("crd", Files.readString(file)).get(0).content();
-    JsonObject version = Json.objects(Json.child(crd, "spec"), "versions").get(0);
-    JsonObject root = Json.child(Json.child(version, "schema"), "openAPIV3Schema");
+    JsonObject version = Json.objects(crd, "spec", "versions").get(0);
+    JsonObject root = Json.child(version, "schema", "openAPIV3Schema");
 
-    walk(Json.child(Json.child(root, "properties"), "spec"), "spec", spec -> spec);
+    walk(Json.child(root, "properties", "spec"), "spec", spec -> spec);
 
     assertThat(limits).isGreaterThan(2);
   }

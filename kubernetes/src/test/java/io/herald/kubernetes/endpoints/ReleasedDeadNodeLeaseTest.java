@@ -49,6 +49,6 @@ class ReleasedDeadNodeLeaseTest {
   }
 
   private static Map<String, String> entries(JsonObject lease) {
-    return Json.map(Json.child(lease, "metadata"), "annotations");
+    return Json.map(lease, "metadata", "annotations");
   }
 }

@@ -1,14 +1,16 @@
 package io.herald.model.json;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -56,30 +58,34 @@ public final class Records {
     return elements.stream().map(Object::toString).toList();
   }
 
-  /** Reads a record from parsed JSON, which consists of maps, lists and simple values. */
-  public static <R extends Record> R read(Map<String, Object> fields, Class<R> type) {
+  public static <R extends Record> R read(JsonObject fields, Class<R> type) {
     return type.cast(bind(fields, type));
   }
 
-  private static Object bind(@Nullable Object json, Type type) {
+  private static Object bind(@Nullable JsonElement json, Type type) {
     if (type instanceof ParameterizedType container) {
       Type content = container.getActualTypeArguments()[0];
       if (container.getRawType() == Optional.class) {
-        return Optional.ofNullable(json).map(value -> bind(value, content));
+        return json == null || json.isJsonNull()
+            ? Optional.empty()
+            : Optional.of(bind(json, content));
       }
-      List<?> elements = json instanceof List<?> list ? list : List.of();
+      List<JsonElement> elements = json instanceof JsonArray array ? array.asList() : List.of();
       return elements.stream().map(element -> bind(element, content)).toList();
     } else if (type == String.class) {
-      return json instanceof String text ? text : "";
+      return json instanceof JsonPrimitive value && value.isString() ? value.getAsString() : "";
     } else if (type == long.class) {
-      return json instanceof Number number ? number.longValue() : 0L;
+      return json instanceof JsonPrimitive value && value.isNumber() ? value.getAsLong() : 0L;
     } else if (type == boolean.class) {
-      return Boolean.TRUE.equals(json);
+      return json instanceof JsonPrimitive value && value.isBoolean() && value.getAsBoolean();
     } else if (type instanceof Class<?> named && named.isEnum()) {
-      Object known = json instanceof String text ? GSON.fromJson(write(text), named) : null;
+      Object known =
+          json instanceof JsonPrimitive value && value.isString()
+              ? GSON.fromJson(value, named)
+              : null;
       return known == null ? named.getEnumConstants()[0] : known;
     }
-    Map<?, ?> fields = json instanceof Map<?, ?> map ? map : Map.of();
+    JsonObject fields = json instanceof JsonObject object ? object : new JsonObject();
     Shape shape = SHAPES.get((Class<?>) type);
     try {
       return shape

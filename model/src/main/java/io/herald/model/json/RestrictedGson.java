@@ -83,8 +83,7 @@ public final class RestrictedGson {
 
     @Override
     public T read(JsonReader in) {
-      throw new JsonIOException(
-          "cannot read a collection or map; read Object.class, and use Records.read");
+      throw new JsonIOException("cannot read a collection or map; use Records.read");
     }
   }
 }

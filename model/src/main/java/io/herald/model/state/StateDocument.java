@@ -1,12 +1,12 @@
 package io.herald.model.state;
 
+import com.google.gson.JsonObject;
 import io.herald.model.json.Records;
 import io.herald.model.noderules.GatewayStatus;
 import io.herald.model.noderules.SilentPod;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -56,10 +56,10 @@ public record StateDocument(
     Optional<List<Problem>> problems) {
 
   /** The document without any section, which stands for the state of a speaker that gave none. */
-  public static final StateDocument EMPTY = read(Map.of());
+  public static final StateDocument EMPTY = read(new JsonObject());
 
   /** Reads a speaker's {@code /state} from parsed JSON, and ignores unknown fields. */
-  public static StateDocument read(Map<String, Object> sections) {
+  public static StateDocument read(JsonObject sections) {
     return Records.read(sections, StateDocument.class);
   }
 

@@ -46,4 +46,22 @@ class JsonTest {
   void parse_notAnObject_fails(String text) {
     assertThatThrownBy(() -> Json.parse(text)).isInstanceOf(JsonParseException.class);
   }
+
+  @Test
+  void read_path_descendsThroughObjectsOnly() {
+    JsonObject object = Json.parse("{'a':{'b':{'c':7,'none':null},'list':[{'c':7}]}}");
+
+    assertThat(Json.number(object, "a", "b", "c")).isEqualTo(7);
+    assertThat(Json.has(object, "a", "b", "c")).isTrue();
+    assertThat(Json.has(object, "a", "b", "none")).isFalse();
+    assertThat(Json.has(object, "a", "b", "c", "d")).isFalse();
+    assertThat(Json.has(object, "a", "list", "c")).isFalse();
+  }
+
+  @Test
+  void toMap_andBack_keepsIntegersAndNulls() {
+    String text = "{\"a\":{\"n\":7,\"x\":0.5,\"none\":null},\"list\":[{\"b\":true}]}";
+
+    assertThat(Json.object(Json.toMap(Json.parse(text)))).hasToString(text);
+  }
 }

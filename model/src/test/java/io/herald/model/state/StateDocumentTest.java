@@ -2,6 +2,7 @@ package io.herald.model.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ class StateDocumentTest {
 
   @Test
   void read_missingSections_areAbsentIfOptionalAndOtherwiseEmpty() {
-    StateDocument document = StateDocument.read(Map.of());
+    StateDocument document = StateDocument.read(Json.object());
 
     assertThat(document.problems()).isEmpty();
     assertThat(document.bgp()).isEmpty();
@@ -22,7 +23,8 @@ class StateDocumentTest {
   @Test
   void read_emptyOrWronglyTypedOptionalSections_arePresent() {
     StateDocument document =
-        StateDocument.read(Map.of("problems", List.of(), "bgp", Map.of(), "spread", 7));
+        StateDocument.read(
+            Json.object(Map.of("problems", List.of(), "bgp", Map.of(), "spread", 7)));
 
     assertThat(document.problems()).contains(List.of());
     assertThat(document.bgp()).contains(new StateDocument.Bgp("", List.of()));

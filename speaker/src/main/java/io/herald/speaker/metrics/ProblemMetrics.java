@@ -3,7 +3,6 @@ package io.herald.speaker.metrics;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.herald.actors.replication.ClusterState;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.problem.Problem;
@@ -138,8 +137,7 @@ public final class ProblemMetrics {
   private SpeakerView ownView() {
     JsonObject sections = new JsonObject();
     state.apply(SECTIONS).forEach(sections::add);
-    return SpeakerView.answered(
-        SpeakerPod.running(node, 0, true), StateDocument.read(Tree.of(sections).fields()));
+    return SpeakerView.answered(SpeakerPod.running(node, 0, true), StateDocument.read(sections));
   }
 
   private List<Problem> nodeProblems(SpeakerView view) {

@@ -9,7 +9,6 @@ import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
@@ -159,11 +158,11 @@ final class Overview {
             .map(member -> Json.child(member, "state"))
             .toList();
     JsonObject own = states.get(0);
-    boolean hasPlan = !Json.objects(Json.child(document, "plan"), "assignments").isEmpty();
+    boolean hasPlan = !Json.objects(document, "plan", "assignments").isEmpty();
     if (isReady(own) || (joined && hasPlan)) {
       return false;
     }
-    return Json.text(Json.child(own, "speaker"), "justStarted").equals("true")
+    return Json.text(own, "speaker", "justStarted").equals("true")
         || (!joined && states.stream().anyMatch(Overview::isReady));
   }
 
@@ -216,7 +215,7 @@ final class Overview {
       String host = Json.text(member, "host");
       String node =
           state.has("speaker")
-              ? Json.text(Json.child(state, "speaker"), "node")
+              ? Json.text(state, "speaker", "node")
               : names.getOrDefault(host, host);
       member.addProperty("node", node);
       asked.merge(
@@ -262,7 +261,7 @@ final class Overview {
       abridged.remove("bgp");
       abridged.remove("spread");
     }
-    return StateDocument.read(Tree.of(abridged).fields());
+    return StateDocument.read(abridged);
   }
 
   private Set<String> hosts(Roster roster) {

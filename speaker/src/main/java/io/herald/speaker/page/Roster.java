@@ -1,9 +1,10 @@
 package io.herald.speaker.page;
 
+import com.google.gson.JsonObject;
 import io.herald.bootstrap.BootstrapSettings;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
+import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import io.herald.view.Speakers;
 import java.io.IOException;
@@ -34,15 +35,15 @@ record Roster(Map<SpeakerPod, String> hosts, Map<String, String> nodeReadiness) 
     Map<SpeakerPod, String> hosts = new HashMap<>();
     api.forEachPod(
         json -> {
-          Tree pod = Tree.of(json);
-          hosts.put(SpeakerPod.of(pod), pod.at("status").text("podIP"));
+          JsonObject pod = json;
+          hosts.put(SpeakerPod.of(pod), Json.text(pod, "status", "podIP"));
         });
     Map<String, String> readiness = new HashMap<>();
     if (withNodes) {
       api.forEachNode(
           json -> {
-            Tree node = Tree.of(json);
-            readiness.put(node.at("metadata").text("name"), Speakers.readiness(node));
+            JsonObject node = json;
+            readiness.put(Json.text(node, "metadata", "name"), Speakers.readiness(node));
           });
     }
     return new Roster(hosts, readiness);

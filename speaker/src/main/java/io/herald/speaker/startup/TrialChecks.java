@@ -10,9 +10,9 @@ import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.datapath.NodeRules;
 import io.herald.kubernetes.AllocatorAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.PodUpdate;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport.KubeProxy;
@@ -208,7 +208,7 @@ public final class TrialChecks {
   private Map<SpeakerPart, PartState> ownRules() {
     JsonObject sections = new JsonObject();
     state.state(Set.of(StateSection.RINGS, StateSection.RULES)).forEach(sections::add);
-    Map<SpeakerPart, PartState> own = ofState(StateDocument.read(Tree.of(sections).fields()));
+    Map<SpeakerPart, PartState> own = ofState(StateDocument.read(sections));
     // The rules report no problem before the first attempts to load them have failed.
     if (nodeRules.filter(rules -> !rules.status().settled()).isPresent()) {
       own.replace(Kind.NODE_RULES.part(), PartState.WORKS, PartState.STARTS);
@@ -337,7 +337,7 @@ public final class TrialChecks {
 
   private static Map<SpeakerPart, PartState> read(PeerHttpClient.Response response) {
     try {
-      return ofState(StateDocument.read(Tree.parse(response.body()).fields()));
+      return ofState(StateDocument.read(Json.parse(response.body())));
     } catch (RuntimeException e) {
       log.debug("another speaker's state cannot be read", e);
       return Map.of();

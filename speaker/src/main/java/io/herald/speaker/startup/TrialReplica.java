@@ -10,7 +10,6 @@ import io.herald.actors.replication.ReplicaWriter;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
 import io.herald.actors.serialization.Codec;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.model.json.Records;
 import io.herald.model.report.SpeakerReport;
@@ -30,7 +29,7 @@ public final class TrialReplica {
           new ReplicatedTable("trial-"),
           Codec.json(
               trial -> Records.write(trial).getAsJsonObject(),
-              json -> Records.read(Tree.of(json).fields(), TrialRecord.class)));
+              json -> Records.read(json, TrialRecord.class)));
 
   private final CompletableFuture<Predecessor> predecessor = new CompletableFuture<>();
   private volatile long process;

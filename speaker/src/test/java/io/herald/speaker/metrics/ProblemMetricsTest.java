@@ -3,8 +3,8 @@ package io.herald.speaker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.replication.ClusterState;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
+import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
@@ -127,11 +127,7 @@ class ProblemMetricsTest {
         """;
     cluster.updateSpeakers(
         Stream.of(report.formatted(1, "healthy"), report.formatted(2, "down"))
-            .map(
-                text ->
-                    Records.read(Tree.parse(text).fields(), ReportEntry.class)
-                        .toReport()
-                        .orElseThrow())
+            .map(text -> Records.read(Json.parse(text), ReportEntry.class).toReport().orElseThrow())
             .collect(Collectors.toMap(SpeakerReport::node, Function.identity())));
 
     assertThat(series(Catalogue.LISTED_PROBLEMS))

@@ -2,9 +2,9 @@ package io.herald.speaker.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.PodUpdate;
+import io.herald.model.json.Json;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
 import io.herald.model.state.StateDocument;
@@ -156,7 +156,7 @@ class TrialFaultsTest {
          "problems": [{"code": "NoAddress", "message": "x"}, {"code": "TokenRejected", "message": "no"}]}
         """;
 
-    assertThat(TrialChecks.ofState(StateDocument.read(Tree.parse(state).fields())))
+    assertThat(TrialChecks.ofState(StateDocument.read(Json.parse(state))))
         .isEqualTo(
             Map.of(
                 Kind.NODE_RULES.part(),
@@ -209,12 +209,12 @@ class TrialFaultsTest {
 
   private static Map<SpeakerPart, PartState> withRings(String problem) {
     String state = "{rings: {enabled: true, problem: '%s'}}".formatted(problem);
-    return TrialChecks.ofState(StateDocument.read(Tree.parse(state).fields()));
+    return TrialChecks.ofState(StateDocument.read(Json.parse(state)));
   }
 
   private static Map<SpeakerPart, PartState> withSelfTest(String result) {
     String state = "{rings: {enabled: true}, rules: {selfTest: %s}}".formatted(result);
-    return TrialChecks.ofState(StateDocument.read(Tree.parse(state).fields()));
+    return TrialChecks.ofState(StateDocument.read(Json.parse(state)));
   }
 
   @ParameterizedTest
