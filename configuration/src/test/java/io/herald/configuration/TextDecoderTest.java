@@ -7,6 +7,7 @@ import io.herald.configuration.TextDecoder.NoTextException;
 import io.herald.model.meta.ObjectRef;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,9 +23,8 @@ class TextDecoderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void unicode_withAndWithoutAByteOrderMark_isReadAlike(String charset) throws Exception {
-    assertThat(TextDecoder.decode(saved(TEXT, charset))).isEqualTo(TEXT);
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void unicode_withAByteOrderMark_isRead(String charset) throws Exception {
     assertThat(TextDecoder.decode(saved("\uFEFF" + TEXT, charset))).isEqualTo(TEXT);
     assertThat(TextDecoder.decode(saved("\uFEFF", charset))).isEmpty();
   }
@@ -33,7 +33,23 @@ class TextDecoderTest {
   void shortTexts_areText() throws Exception {
     assertThat(TextDecoder.decode(new byte[0])).isEmpty();
     assertThat(TextDecoder.decode(saved("a", "UTF-8"))).isEqualTo("a");
-    assertThat(TextDecoder.decode(saved("a", "UTF-16LE"))).isEqualTo("a");
+    assertThat(TextDecoder.decode(saved(TEXT, "UTF-8"))).isEqualTo(TEXT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE", "X-UTF-32LE-BOM"})
+  void otherUnicode_isRefusedWithTheCause(String charset) {
+    assertThatThrownBy(() -> TextDecoder.decode(saved("a: 1\r\n", charset)))
+        .hasMessageStartingWith(
+            "line 1: is not UTF-8, or UTF-16 with a byte order mark: there is a zero byte");
+  }
+
+  @Test
+  void truncatedUtf16_isRefusedWithThePosition() {
+    byte[] whole = saved("\uFEFFa: 1\r\nbc", "UTF-16LE");
+
+    assertThatThrownBy(() -> TextDecoder.decode(Arrays.copyOf(whole, whole.length - 1)))
+        .hasMessage("line 2: is not UTF-16LE text: there is an invalid character in column 2");
   }
 
   /** {@code cat} produces such text from files that each begin with a byte order mark. */
@@ -47,9 +63,9 @@ class TextDecoderTest {
   void legacyCodePage_isRefusedWithThePosition() {
     assertThatThrownBy(() -> TextDecoder.decode(saved("a: 1\r\nname: Büro\r\n", "windows-1252")))
         .isInstanceOf(NoTextException.class)
-        .hasMessage("line 2: is not UTF-8 text: there is a byte 0xFC in column 8");
+        .hasMessage("line 2: is not UTF-8 text: there is an invalid character in column 8");
     assertThatThrownBy(() -> TextDecoder.decode(saved("ü", "windows-1252")))
-        .hasMessage("line 1: is not UTF-8 text: there is a byte 0xFC in column 1");
+        .hasMessage("line 1: is not UTF-8 text: there is an invalid character in column 1");
   }
 
   /**
@@ -74,7 +90,8 @@ class TextDecoderTest {
                 .problems())
         .singleElement()
         .asString()
-        .contains("binaryData.config: line 1: is not UTF-8 text: there is a byte 0xFC in column 25")
+        .contains(
+            "binaryData.config: line 1: is not UTF-8 text: there is an invalid character in column 25")
         .endsWith("; save the file as UTF-8 and create the ConfigMap again");
   }
 

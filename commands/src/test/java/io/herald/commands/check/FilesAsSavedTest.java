@@ -46,13 +46,7 @@ class FilesAsSavedTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "UTF-8, true",
-    "UTF-16LE, true",
-    "UTF-16LE, false",
-    "UTF-16BE, true",
-    "UTF-16BE, false"
-  })
+  @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
   void everyCommand_readsUnicodeWithWindowsLineEndings(String charset, boolean mark)
       throws Exception {
     String text = (mark ? "\uFEFF" : "") + CONFIG.replace("\n", "\r\n");
@@ -78,7 +72,7 @@ class FilesAsSavedTest {
                 + command
                 + ": "
                 + file
-                + ":2: is not UTF-8 text: there is a byte 0xFC in column 4; save the file as"
+                + ":2: is not UTF-8 text: there is an invalid character in column 4; save the file as"
                 + " UTF-8\n");
   }
 

@@ -62,7 +62,7 @@ public final class DocumentReader {
     this.valueLimit = valueLimit;
   }
 
-  /** Decodes a file in any Unicode encoding. {@code source} names the file in messages. */
+  /** Decodes a file in UTF-8 or UTF-16. {@code source} names the file in messages. */
   public static String decode(String source, byte[] content) throws DocumentException {
     try {
       return TextDecoder.decode(content);
