@@ -1,11 +1,11 @@
 package io.herald.kubernetes.watch;
 
 import io.herald.kubernetes.client.ApiProblem;
-import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.Timeouts;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.runtime.threads.BackOff;
 import io.herald.runtime.threads.Loop;
 import io.herald.runtime.threads.Progress;
 import io.kubernetes.client.openapi.ApiException;

@@ -2,8 +2,8 @@ package io.herald.kubernetes.writers;
 
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
-import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.runtime.threads.BackOff;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 

@@ -1,10 +1,10 @@
 package io.herald.kubernetes.writers;
 
 import io.herald.kubernetes.client.ApiProblem;
-import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.FenceClosedException;
 import io.herald.kubernetes.client.PacedRequests;
 import io.herald.kubernetes.client.RejectedWrites;
+import io.herald.runtime.threads.BackOff;
 import io.herald.runtime.threads.Loop;
 import io.herald.runtime.threads.Progress;
 import io.kubernetes.client.openapi.ApiException;

@@ -1,4 +1,4 @@
-package io.herald.kubernetes.client;
+package io.herald.runtime.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.herald.kubernetes.client;
+package io.herald.runtime.threads;
 
 import java.time.Duration;
 import java.util.SplittableRandom;
