@@ -2,6 +2,7 @@ package io.herald.bgp;
 
 import io.herald.bgp.Frr.Refusal;
 import io.herald.model.routing.NodeRouting;
+import io.herald.runtime.threads.BackOff;
 import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -122,7 +123,7 @@ public final class FrrRouter implements Router {
   private long lastConnectAttempt = System.nanoTime() - IDLE_INTERVAL.toNanos();
   private long polledAt;
   private long retryAt;
-  private Duration retryDelay;
+  private final BackOff retryDelays;
   private List<Refusal> refused = List.of();
   private long driftCheckAt;
 
@@ -135,7 +136,7 @@ public final class FrrRouter implements Router {
     this.listener = listener;
     this.zebra = new Zebra(settings.sockets(), settings.answerTimeout());
     this.readiness = new FrrReadiness(settings.sockets());
-    this.retryDelay = settings.retryInterval();
+    this.retryDelays = BackOff.exact(settings.retryInterval(), MAX_BACKOFF);
   }
 
   /**
@@ -251,9 +252,11 @@ public final class FrrRouter implements Router {
             && (phase == Phase.LEAVING || now - unverified.sentAt() >= VERIFY_DELAY.toNanos());
     boolean shouldRetry = !refused.isEmpty() && now - retryAt >= 0;
     if (!isApplied(desired) || shouldVerify || shouldRetry) {
-      retryDelay = shouldRetry && !changed ? backOff(retryDelay) : settings.retryInterval();
+      if (!shouldRetry || changed) {
+        retryDelays.reset();
+      }
       reconcile(frr, desired);
-      retryAt = System.nanoTime() + retryDelay.toNanos();
+      retryAt = System.nanoTime() + retryDelays.next().toNanos();
     }
     if (now - polledAt >= settings.pollInterval().toNanos()) {
       polledAt = now;
@@ -263,11 +266,6 @@ public final class FrrRouter implements Router {
 
   private boolean isApplied(NodeRouting desired) {
     return state instanceof Applied applied && desired.equals(applied.routing());
-  }
-
-  private static Duration backOff(Duration delay) {
-    Duration twice = delay.multipliedBy(2);
-    return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.herald.health.heartbeat;
 import io.herald.actors.nodes.HeartbeatTrust;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.IpAddress;
+import io.herald.runtime.threads.BackOff;
 import io.herald.runtime.threads.Progress;
 import io.herald.runtime.threads.ThrottledErrorLog;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class HeartbeatService implements AutoCloseable {
    */
   private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
   private static final long RECONNECT_NANOS = 1_000_000_000;
 
   private final HeartbeatSockets sockets;
@@ -309,8 +310,9 @@ public final class HeartbeatService implements AutoCloseable {
   }
 
   private void reopen() {
-    for (long wait = PAUSE_NANOS; running; wait = Math.min(2 * wait, MAX_BACKOFF_NANOS)) {
-      pause(wait);
+    BackOff backOff = BackOff.exact(Duration.ofNanos(PAUSE_NANOS), MAX_BACKOFF);
+    while (running) {
+      pause(backOff.next().toNanos());
       try {
         probes.close();
         sockets.reopen();

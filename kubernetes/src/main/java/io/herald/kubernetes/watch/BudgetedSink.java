@@ -1,5 +1,6 @@
 package io.herald.kubernetes.watch;
 
+import io.herald.runtime.threads.BackOff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +45,7 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
   private Ledger<K, V> ledger;
   private boolean changedSinceList;
   private boolean shrunkSinceList;
-  private long interval = MIN_LIST_INTERVAL.toNanos();
+  private final BackOff intervals = BackOff.exact(MIN_LIST_INTERVAL, MAX_LIST_INTERVAL);
   private long listedAt;
   private long nextListAt;
 
@@ -84,12 +85,11 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
         long now = nanoTime.getAsLong();
         boolean inVain =
             !ledger.overBudget().isEmpty() && next.overBudget().containsAll(ledger.overBudget());
-        interval =
-            inVain
-                ? Math.min(2 * interval, MAX_LIST_INTERVAL.toNanos())
-                : MIN_LIST_INTERVAL.toNanos();
+        if (!inVain) {
+          intervals.reset();
+        }
         listedAt = now;
-        nextListAt = now + Math.max(interval, PAUSE_FACTOR * (now - begun));
+        nextListAt = now + Math.max(intervals.next().toNanos(), PAUSE_FACTOR * (now - begun));
         changedSinceList = false;
         shrunkSinceList = false;
         ledger = next;

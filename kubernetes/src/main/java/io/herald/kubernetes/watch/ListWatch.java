@@ -92,7 +92,7 @@ public final class ListWatch<T> implements AutoCloseable {
     this.kind = kind;
     this.sink = sink;
     this.settings = settings;
-    this.backOff = new BackOff(settings.minBackOff(), settings.maxBackOff());
+    this.backOff = BackOff.withJitter(settings.minBackOff(), settings.maxBackOff());
     this.loop = new Loop("herald-watch-" + kind.name(), this::round);
   }
 

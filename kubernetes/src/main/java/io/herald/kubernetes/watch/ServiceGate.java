@@ -83,8 +83,8 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
   private final Map<ServiceKey, Stored<ServiceKey, Service>> waiting = new HashMap<>();
   private final Loop loop = new Loop("herald-services", this::round);
   private final FailureStreak streak = new FailureStreak();
-  private final BackOff failures = new BackOff(Duration.ofMillis(50), Duration.ofSeconds(2));
-  private final BackOff delays = new BackOff(Duration.ofMillis(2), MAX_RECHECK_DELAY);
+  private final BackOff failures = BackOff.withJitter(Duration.ofMillis(50), Duration.ofSeconds(2));
+  private final BackOff delays = BackOff.withJitter(Duration.ofMillis(2), MAX_RECHECK_DELAY);
 
   ServiceGate(KindCache<ServiceKey, Service> store, Check check) {
     this.store = store;

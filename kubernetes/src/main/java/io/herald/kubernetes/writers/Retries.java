@@ -24,7 +24,7 @@ final class Retries {
    */
   static <T> T send(ApiConnection connection, Request<T> request)
       throws ApiException, InterruptedException {
-    BackOff backOff = new BackOff(MIN_BACKOFF, MAX_BACKOFF);
+    BackOff backOff = BackOff.withJitter(MIN_BACKOFF, MAX_BACKOFF);
     for (int attempt = 1; ; attempt++) {
       try {
         return request.send();

@@ -33,7 +33,7 @@ final class WriterLoop implements AutoCloseable {
   private final Consumer<ApiProblem> onProblem;
   private final Loop loop;
   private final Semaphore wake = new Semaphore(0);
-  private final BackOff backOff = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(30));
+  private final BackOff backOff = BackOff.withJitter(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
   private final RejectedWrites refusals = new RejectedWrites();
   private final PacedRequests requests = new PacedRequests();

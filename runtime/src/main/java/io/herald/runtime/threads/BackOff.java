@@ -2,37 +2,45 @@ package io.herald.runtime.threads;
 
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
-/** Exponential backoff with jitter, so that clients do not all retry at once. Not thread-safe. */
+/** A series of delays that double from a minimum up to a maximum. Not thread-safe. */
 public final class BackOff {
 
   private final Duration min;
   private final Duration max;
-  private final RandomGenerator random;
-  private int failures;
+  private final UnaryOperator<Duration> jitter;
+  private Duration delay;
 
-  public BackOff(Duration min, Duration max) {
-    this(min, max, new SplittableRandom());
-  }
-
-  BackOff(Duration min, Duration max, RandomGenerator random) {
+  private BackOff(Duration min, Duration max, UnaryOperator<Duration> jitter) {
     this.min = min;
     this.max = max;
-    this.random = random;
+    this.jitter = jitter;
+    delay = min;
+  }
+
+  public static BackOff exact(Duration min, Duration max) {
+    return new BackOff(min, max, UnaryOperator.identity());
+  }
+
+  /** Shortens each delay at random by up to half, so that clients do not all retry at once. */
+  public static BackOff withJitter(Duration min, Duration max) {
+    return withJitter(min, max, new SplittableRandom());
+  }
+
+  static BackOff withJitter(Duration min, Duration max, RandomGenerator random) {
+    return new BackOff(min, max, full -> full.minusNanos(random.nextLong(full.toNanos() / 2 + 1)));
   }
 
   public Duration next() {
-    long full = min.toNanos() << Math.min(failures, 30);
-    boolean tooLong = full > max.toNanos() || full < 0;
-    if (!tooLong) {
-      failures++;
-    }
-    long capped = tooLong ? max.toNanos() : full;
-    return Duration.ofNanos(capped / 2 + random.nextLong(capped / 2 + 1));
+    Duration full = delay.compareTo(max) < 0 ? delay : max;
+    delay = full.multipliedBy(2);
+    return jitter.apply(full);
   }
 
+  /** Starts the series again at the minimum. */
   public void reset() {
-    failures = 0;
+    delay = min;
   }
 }

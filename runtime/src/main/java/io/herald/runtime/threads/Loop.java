@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 public final class Loop implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Loop.class);
-  private static final long MIN_BACKOFF_NANOS = 100_000_000L;
-  private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(100);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
   @FunctionalInterface
   public interface Iteration {
@@ -50,22 +50,21 @@ public final class Loop implements AutoCloseable {
   }
 
   private void run() {
-    long pause = MIN_BACKOFF_NANOS;
+    BackOff backOff = BackOff.exact(MIN_BACKOFF, MAX_BACKOFF);
     while (!closed) {
       try {
         progress.markBusy();
         iteration.run(progress);
         progress.markIdle();
         progress.recordSuccess();
-        pause = MIN_BACKOFF_NANOS;
+        backOff.reset();
       } catch (InterruptedException e) {
         log.trace("{} was interrupted", thread.getName(), e);
       } catch (Throwable e) {
         if (!closed) {
           progress.recordFailure(e);
           errorLog.error(thread.getName() + " failed, trying again", e, System.nanoTime() - origin);
-          LockSupport.parkNanos(this, pause);
-          pause = Math.min(2 * pause, MAX_BACKOFF_NANOS);
+          LockSupport.parkNanos(this, backOff.next().toNanos());
         }
       }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Random;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -14,7 +15,8 @@ class BackOffTest {
   @Property
   void next_afterAnyNumberOfFailures_staysBetweenHalfAndFullDelay(
       @ForAll @IntRange(min = 1, max = 200) int failures, @ForAll long seed) {
-    BackOff backOff = new BackOff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(seed));
+    BackOff backOff =
+        BackOff.withJitter(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(seed));
     Duration last = Duration.ZERO;
     for (int i = 0; i < failures; i++) {
       last = backOff.next();
@@ -27,8 +29,16 @@ class BackOffTest {
 
   @Test
   void next_twoClients_waitDifferently() {
-    BackOff one = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(9), new Random(1));
-    BackOff other = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(9), new Random(2));
+    BackOff one = BackOff.withJitter(Duration.ofSeconds(1), Duration.ofSeconds(9), new Random(1));
+    BackOff other = BackOff.withJitter(Duration.ofSeconds(1), Duration.ofSeconds(9), new Random(2));
     assertThat(one.next()).isNotEqualTo(other.next());
+  }
+
+  @Test
+  void exact_doublesUpToTheMaximum() {
+    BackOff backOff = BackOff.exact(Duration.ofSeconds(1), Duration.ofSeconds(5));
+
+    assertThat(Stream.generate(backOff::next).limit(5).map(Duration::toSeconds))
+        .containsExactly(1L, 2L, 4L, 5L, 5L);
   }
 }

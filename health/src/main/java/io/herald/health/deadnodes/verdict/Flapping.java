@@ -1,9 +1,8 @@
 package io.herald.health.deadnodes.verdict;
 
+import io.herald.runtime.threads.BackOff;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,7 +20,7 @@ final class Flapping {
   /** A node's wrong verdicts are forgotten when it has not been silent for this long. */
   private static final Duration MEMORY = Duration.ofMinutes(1);
 
-  private record History(Duration delay, long returnedAt) {}
+  private record History(BackOff delays, Duration delay, long returnedAt) {}
 
   private final Map<String, History> nodes = new HashMap<>();
 
@@ -33,16 +32,11 @@ final class Flapping {
   void recordReturn(String node, boolean wronglyDead, long now) {
     History before = nodes.get(node);
     if (before != null) {
-      nodes.put(node, new History(wronglyDead ? longer(before.delay()) : before.delay(), now));
+      Duration delay = wronglyDead ? before.delays().next() : before.delay();
+      nodes.put(node, new History(before.delays(), delay, now));
     } else if (wronglyDead) {
-      nodes.put(node, new History(Duration.ZERO, now));
+      nodes.put(node, new History(BackOff.exact(FIRST_DELAY, MAX_DELAY), Duration.ZERO, now));
     }
-  }
-
-  private static Duration longer(Duration delay) {
-    return delay.isZero()
-        ? FIRST_DELAY
-        : Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY));
   }
 
   /** Returns how long a node that has just fallen silent must stay silent before a vote. */
