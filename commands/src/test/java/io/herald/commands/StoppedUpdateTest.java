@@ -117,6 +117,7 @@ class StoppedUpdateTest {
   @CsvSource({
     "'', false",
     "herald.io/bin-install: base, true",
+    "herald.io/bin-install-relocated: base, true",
     "meta.helm.sh/release-name: lb, false"
   })
   void doctor_afterARestartWhileANodeIsDown_namesTheNode_andAdvisesNoRestart(

@@ -19,16 +19,13 @@ public final class InstallRecord {
   public static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
   /**
-   * The annotation with which the installer marks the speakers' DaemonSet in herald-system. It is
-   * part of the manifest, so it disappears when somebody applies other manifests.
+   * The annotation with which the installer marks the speakers' DaemonSet. It is part of the
+   * manifest, so it disappears when somebody applies other manifests.
    */
   public static final String MARKER = "herald.io/bin-install";
 
-  /**
-   * The marker in any other namespace. An early {@code bin/install} must not recognize it, because
-   * that script knows only herald-system and would install a second Herald.
-   */
-  public static final String RELOCATED_MARKER = MARKER + "-relocated";
+  /** The marker that 0.8.0 has stored in namespaces other than herald-system. It is only read. */
+  private static final String RELOCATED_MARKER = MARKER + "-relocated";
 
   private InstallRecord() {}
 
@@ -45,7 +42,7 @@ public final class InstallRecord {
 
   /**
    * Returns whether the last applied manifest is a copy of the stored object, with the operator's
-   * edits. {@code kubectl replace} writes such a copy, and version 0.6.0 undoes upgrades with it.
+   * edits. {@code kubectl replace} writes such a copy.
    */
   public static boolean isOverwritten(JsonObject object) {
     return parse(object).filter(manifest -> Json.has(manifest, "metadata", "uid")).isPresent();

@@ -33,11 +33,7 @@ record InstallPlan(
   static InstallPlan of(
       InstallOptions options, InstallFeatures wanted, ClusterFacts facts, ManifestRenderer renderer)
       throws IOException {
-    InstallFeatures features =
-        wanted.needsRulesComponent() && !renderer.hasRulesComponent()
-            ? wanted.withRules(InstallFeatures.Rules.OFF)
-            : wanted;
-    features = features.withEbpf(features.ebpf() && renderer.hasEbpfComponent());
+    InstallFeatures features = wanted.withEbpf(wanted.ebpf() && renderer.hasEbpfComponent());
     JsonObject manifest = renderer.daemonSet(features);
     List<String> keptOff =
         FeatureVariables.keptOff(

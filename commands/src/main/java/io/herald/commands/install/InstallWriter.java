@@ -59,14 +59,10 @@ final class InstallWriter {
 
   /** Returns the speakers' DaemonSet to store, with the installer's marker. */
   JsonObject merged(InstallPlan plan, boolean exists) throws IOException {
-    boolean relocated =
-        !Json.text(plan.manifest(), "metadata", "namespace")
-            .equals(ManifestRenderer.DEFAULT_NAMESPACE);
-    String marker = relocated ? InstallRecord.RELOCATED_MARKER : InstallRecord.MARKER;
     String overlay = plan.features().overlay();
     return merged(
-        annotated(plan.daemonSet(), marker, overlay),
-        annotated(plan.manifest(), marker, overlay),
+        annotated(plan.daemonSet(), InstallRecord.MARKER, overlay),
+        annotated(plan.manifest(), InstallRecord.MARKER, overlay),
         exists);
   }
 

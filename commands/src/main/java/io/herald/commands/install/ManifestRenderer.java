@@ -41,11 +41,6 @@ final class ManifestRenderer {
     return objects;
   }
 
-  /** Returns whether this version can have the node rules without spreading. */
-  boolean hasRulesComponent() {
-    return Files.exists(patchOf("node-rules"));
-  }
-
   /** Returns the speakers' DaemonSet without any edits, and without the installer's marker. */
   JsonObject daemonSet(InstallFeatures features) throws IOException {
     JsonObject daemonSet =
