@@ -5,8 +5,6 @@ import static io.herald.model.json.Json.field;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.herald.configuration.ResourceKind;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings;
@@ -16,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,9 +24,11 @@ public final class AllocatorAccess {
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  record Permission(String verb, String group, String resource, String namespace, String name) {
+  /** A verb on a resource. An empty namespace or name stands for all. */
+  public record Permission(
+      String verb, String group, String resource, String namespace, String name) {
 
-    JsonObject attributes() {
+    public JsonObject attributes() {
       String[] parts = resource.split("/", 2);
       return Json.object(
           field("verb", verb),
@@ -40,7 +39,7 @@ public final class AllocatorAccess {
           field("name", name));
     }
 
-    String title() {
+    public String title() {
       return verb + " " + resource;
     }
 
@@ -81,43 +80,12 @@ public final class AllocatorAccess {
     return Optional.empty();
   }
 
-  /**
-   * Returns the permissions that an allocator with the default settings needs, and that a
-   * ServiceAccount lacks.
-   */
-  public static List<String> deniedTo(ClusterAccess cluster, String namespace, String account)
-      throws AccessException {
-    String user = "system:serviceaccount:" + namespace + ":" + account;
-    var groups =
-        List.of(
-            "system:authenticated",
-            "system:serviceaccounts",
-            "system:serviceaccounts:" + namespace);
-    List<String> denied = new ArrayList<>();
-    for (Permission needed : permissions(KubernetesSettings.of(namespace, account))) {
-      JsonObject answer =
-          cluster.create(
-              "/apis/authorization.k8s.io/v1/subjectaccessreviews",
-              Map.of(
-                  "apiVersion",
-                  "authorization.k8s.io/v1",
-                  "kind",
-                  "SubjectAccessReview",
-                  "spec",
-                  Map.of(
-                      "user", user, "groups", groups, "resourceAttributes", needed.attributes())));
-      if (isDenied(answer)) {
-        denied.add(needed.title());
-      }
-    }
-    return denied;
-  }
-
-  static boolean isDenied(JsonObject review) {
+  public static boolean isDenied(JsonObject review) {
     return Json.text(review, "status", "allowed").equals("false");
   }
 
-  private static List<Permission> permissions(KubernetesSettings settings) {
+  /** Returns the permissions without which the allocator assigns no address. */
+  public static List<Permission> permissions(KubernetesSettings settings) {
     String own = settings.namespace();
     List<Permission> all = new ArrayList<>();
     for (String verb : List.of("get", "update")) {

@@ -6,7 +6,6 @@ import io.herald.commands.client.InstallRecord;
 import io.herald.commands.client.PodCreationFailures;
 import io.herald.commands.doctor.CiliumPoolsCheck;
 import io.herald.commands.undo.WorkingRevision;
-import io.herald.kubernetes.AllocatorAccess;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.model.json.Json;
 import java.io.IOException;
@@ -392,7 +391,7 @@ final class ClusterInstaller {
 
   private Optional<List<String>> deniedPermissions() {
     try {
-      return Optional.of(AllocatorAccess.deniedTo(client.cluster(), facts.namespace(), SPEAKER));
+      return Optional.of(SpeakerPermissions.deniedTo(client.cluster(), facts.namespace(), SPEAKER));
     } catch (AccessException e) {
       print.accept("note: the speakers' permissions are not checked: " + e.getMessage());
       return Optional.empty();

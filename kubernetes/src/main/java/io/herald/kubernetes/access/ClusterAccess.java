@@ -3,7 +3,9 @@ package io.herald.kubernetes.access;
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
+import io.herald.kubernetes.client.CommandCredentials;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.kubernetes.client.KubectlProgram;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.client.Timeouts;
 import io.herald.model.json.Json;
@@ -34,7 +36,8 @@ public final class ClusterAccess implements AutoCloseable {
    * @throws IOException when there are no usable credentials
    */
   public static ClusterAccess open(Kubeconfig kubeconfig) throws IOException {
-    return new ClusterAccess(ApiConnection.openForCli(kubeconfig));
+    KubectlProgram kubectl = new KubectlProgram(kubeconfig, System.getenv());
+    return new ClusterAccess(ApiConnection.openForCli(CommandCredentials.client(kubectl)));
   }
 
   /** Returns the API server's URL. */

@@ -83,7 +83,7 @@ public final class ApiConnection implements AutoCloseable {
    * The interval between HTTP/2 pings for the command-line tool. It is long because a missed ping
    * fails the whole command, and users often reach the cluster over a slow network.
    */
-  private static final Duration CLI_PING_INTERVAL = Duration.ofSeconds(10);
+  public static final Duration CLI_PING_INTERVAL = Duration.ofSeconds(10);
 
   private static final int TOO_MANY_REQUESTS = 429;
 
@@ -138,16 +138,9 @@ public final class ApiConnection implements AutoCloseable {
     return new ApiConnection(client, channel, channel);
   }
 
-  /**
-   * Opens a connection for a CLI command, with timeouts that tolerate a slow network. It goes
-   * through kubectl unless the kubeconfig has only static credentials.
-   */
-  public static ApiConnection openForCli(Kubeconfig kubeconfig) throws IOException {
-    return openForCli(new KubectlProgram(kubeconfig, System.getenv()));
-  }
-
-  static ApiConnection openForCli(KubectlProgram kubectl) throws IOException {
-    ApiClient client = configured(Credentials.commandClient(kubectl, CLI_PING_INTERVAL));
+  /** Opens a connection for a CLI command, with timeouts that tolerate a slow network. */
+  public static ApiConnection openForCli(ApiClient loggedIn) {
+    ApiClient client = configured(loggedIn);
     return new ApiConnection(
         client,
         new Channel(client.getHttpClient(), CLI_PING_INTERVAL),

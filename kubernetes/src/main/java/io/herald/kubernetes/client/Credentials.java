@@ -21,10 +21,9 @@ import java.util.Optional;
 
 /**
  * Configures the Kubernetes client library from a kubeconfig file or from the pod's service
- * account. A static credential connects directly, and everything else goes through {@link
- * KubectlProxy}.
+ * account. Only static credentials are supported.
  */
-final class Credentials {
+public final class Credentials {
   /**
    * How often a token file is read again. This limits how long a pod keeps using a token that the
    * kubelet has rotated.
@@ -37,10 +36,10 @@ final class Credentials {
    * Returns the client for a speaker, which always connects directly. It ignores the proxy
    * variables, as it does with its service account.
    */
-  static ApiClient client(Kubeconfig kubeconfig, Duration pingInterval) throws IOException {
+  public static ApiClient client(Kubeconfig kubeconfig, Duration pingInterval) throws IOException {
     List<Path> files = KubeconfigFiles.of(kubeconfig, System.getenv());
     if (files.isEmpty()) {
-      return build(inCluster(), pingInterval);
+      return serviceAccountClient(pingInterval);
     }
     KubeconfigContext context = KubeconfigFiles.read(files, kubeconfig.context());
     Optional<String> reason = context.reasonForKubectl(Map.of());
@@ -48,55 +47,21 @@ final class Credentials {
       throw refusal(
           files, reason.get(), "a speaker has no kubectl, so use the pod's service account");
     }
+    return directClient(files, context, pingInterval);
+  }
+
+  public static ApiClient serviceAccountClient(Duration pingInterval) throws IOException {
+    return build(inCluster(), pingInterval);
+  }
+
+  /** Returns the client for a context that has no {@link KubeconfigContext#reasonForKubectl}. */
+  public static ApiClient directClient(
+      List<Path> files, KubeconfigContext context, Duration pingInterval) throws IOException {
     return build(direct(files, context), pingInterval);
   }
 
-  /** Returns the client for a command. */
-  static ApiClient commandClient(KubectlProgram kubectl, Duration pingInterval) throws IOException {
-    Kubeconfig kubeconfig = kubectl.kubeconfig();
-    List<Path> files;
-    Optional<String> reason;
-    try {
-      files = KubeconfigFiles.of(kubeconfig, kubectl.environment());
-      if (files.isEmpty()) {
-        return build(inCluster(), pingInterval);
-      }
-      KubeconfigContext context = KubeconfigFiles.read(files, kubeconfig.context());
-      reason = context.reasonForKubectl(kubectl.environment());
-      // Java's certificate authorities can differ from the system's, which kubectl uses.
-      boolean prefersKubectl = kubeconfig.onlyKubectl() || context.usesSystemAuthorities();
-      if (reason.isEmpty() && !(prefersKubectl && obstacle(kubectl, files).isEmpty())) {
-        return build(direct(files, context), pingInterval);
-      }
-    } catch (IOException unusable) {
-      if (!kubectl.isInstalled()) {
-        throw unusable;
-      }
-      // kubectl may find a kubeconfig elsewhere, or understand more of this one.
-      try {
-        return KubectlProxy.client(kubectl);
-      } catch (KubectlProxy.StartException e) {
-        throw kubeconfig.onlyKubectl() ? e : unusable;
-      }
-    }
-    Optional<String> obstacle = obstacle(kubectl, files);
-    if (reason.isPresent() && obstacle.isPresent()) {
-      throw refusal(files, reason.get(), obstacle.get());
-    }
-    return KubectlProxy.client(kubectl);
-  }
-
-  /** Says what the user has to do before kubectl can use these files, if anything. */
-  private static Optional<String> obstacle(KubectlProgram kubectl, List<Path> files) {
-    if (!kubectl.isInstalled()) {
-      return Optional.of("install kubectl");
-    }
-    return files.stream().allMatch(Files::isRegularFile)
-        ? Optional.empty()
-        : Optional.of("kubectl cannot read a pipe again, so save it in a file");
-  }
-
-  private static IOException refusal(List<Path> files, String reason, String advice) {
+  /** Returns the error for a kubeconfig that needs kubectl where kubectl cannot be used. */
+  public static IOException refusal(List<Path> files, String reason, String advice) {
     return new IOException(
         "kubeconfig %s needs kubectl because of %s; %s, or use only a token or a client certificate, without a proxy"
             .formatted(names(files), reason, advice));

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param cluster the cluster's fields, including those that the client library ignores
  * @param user the user's fields; empty if the context has no user
  */
-record KubeconfigContext(KubeConfig config, Map<?, ?> cluster, Map<?, ?> user) {
+public record KubeconfigContext(KubeConfig config, Map<?, ?> cluster, Map<?, ?> user) {
 
   /** The fields of a user who has only static credentials, which need no login. */
   private static final Set<String> STATIC_FIELDS =
@@ -36,7 +36,7 @@ record KubeconfigContext(KubeConfig config, Map<?, ?> cluster, Map<?, ?> user) {
    * Names the field or variable that only kubectl can follow, or returns empty if Herald can
    * connect directly.
    */
-  Optional<String> reasonForKubectl(Map<String, String> environment) {
+  public Optional<String> reasonForKubectl(Map<String, String> environment) {
     Stream<String> login =
         user.keySet().stream().map(String::valueOf).filter(name -> !STATIC_FIELDS.contains(name));
     Stream<String> proxy = Stream.of("proxy-url").filter(name -> !text(cluster, name).isEmpty());
@@ -57,7 +57,7 @@ record KubeconfigContext(KubeConfig config, Map<?, ?> cluster, Map<?, ?> user) {
   }
 
   /** Returns whether the server is verified with the system's certificate authorities. */
-  boolean usesSystemAuthorities() {
+  public boolean usesSystemAuthorities() {
     return !isPlainHttp()
         && !cluster.containsKey("certificate-authority")
         && !cluster.containsKey("certificate-authority-data")

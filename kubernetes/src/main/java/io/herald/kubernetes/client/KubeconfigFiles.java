@@ -20,7 +20,7 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /** Merges kubeconfig files as kubectl does: the first file that defines a name wins. */
-final class KubeconfigFiles {
+public final class KubeconfigFiles {
 
   /**
    * The kubeconfig fields that hold a file path. A relative path is resolved against the directory
@@ -40,7 +40,8 @@ final class KubeconfigFiles {
    * Returns the kubeconfig files to read. An empty list means that the pod's service account is to
    * be used.
    */
-  static List<Path> of(Kubeconfig kubeconfig, Map<String, String> environment) throws IOException {
+  public static List<Path> of(Kubeconfig kubeconfig, Map<String, String> environment)
+      throws IOException {
     if (kubeconfig.file().isPresent()) {
       return List.of(kubeconfig.file().get());
     }
@@ -64,7 +65,8 @@ final class KubeconfigFiles {
         .toList();
   }
 
-  static KubeconfigContext read(List<Path> files, Optional<String> context) throws IOException {
+  public static KubeconfigContext read(List<Path> files, Optional<String> context)
+      throws IOException {
     KubeconfigFiles all = new KubeconfigFiles();
     for (Path file : files) {
       try {

@@ -48,7 +48,7 @@ class CredentialsTest {
   }
 
   private ApiClient command(Kubeconfig kubeconfig) throws IOException {
-    return Credentials.commandClient(new KubectlProgram(kubeconfig, environment), Duration.ZERO);
+    return CommandCredentials.client(new KubectlProgram(kubeconfig, environment));
   }
 
   private static ApiClient speaker(Kubeconfig kubeconfig) throws IOException {

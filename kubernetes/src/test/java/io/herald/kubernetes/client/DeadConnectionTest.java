@@ -123,7 +123,8 @@ class DeadConnectionTest {
                 .build();
           }
         });
-    try (ApiConnection far = ApiConnection.openForCli(file)) {
+    try (ApiConnection far =
+        ApiConnection.openForCli(Credentials.client(file, ApiConnection.CLI_PING_INTERVAL))) {
       assertThat(far.get("/api/v1/nodes", Map.of(), TIMEOUT).has("items")).isTrue();
     }
     assertThatThrownBy(() -> connection.get("/api/v1/nodes", Map.of(), TIMEOUT))

@@ -28,7 +28,10 @@ class ThrottledRequestTest {
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     server = new FakeApiServer();
-    connection = ApiConnection.openForCli(Kubeconfig.at(server.kubeconfig(directory)));
+    connection =
+        ApiConnection.openForCli(
+            Credentials.client(
+                Kubeconfig.at(server.kubeconfig(directory)), ApiConnection.CLI_PING_INTERVAL));
   }
 
   @AfterEach
