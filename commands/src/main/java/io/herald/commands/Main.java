@@ -1,7 +1,7 @@
 package io.herald.commands;
 
 import io.herald.bootstrap.lifecycle.ExitCode;
-import io.herald.kubernetes.client.KubectlProxy;
+import io.herald.commands.access.KubectlProxy;
 import io.herald.runtime.RuntimeKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.herald.kubernetes.documents.DocumentReader;
+import io.herald.commands.documents.DocumentReader;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,6 +51,11 @@ public final class FakeCluster implements AutoCloseable {
 
   /** The option that points a command at this cluster. */
   public String option(Path folder) throws IOException {
+    return "--kubeconfig=" + kubeconfig(folder);
+  }
+
+  /** Writes a kubeconfig for this cluster. */
+  public Path kubeconfig(Path folder) throws IOException {
     String text =
         """
         apiVersion: v1
@@ -61,7 +66,7 @@ public final class FakeCluster implements AutoCloseable {
         contexts: [{name: test, context: {cluster: c, user: u}}]
         """
             .formatted(server.getAddress().getPort());
-    return "--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), text);
+    return Files.writeString(folder.resolve("kubeconfig"), text);
   }
 
   /** Stores an object under a name such as {@code nodes/n1}. Namespaces are not distinguished. */
@@ -86,7 +91,7 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   /** Denies a resource, such as {@code secrets} or {@code pods/proxy}, or one path. */
-  synchronized void forbid(String resource) {
+  public synchronized void forbid(String resource) {
     forbidden.add(resource);
   }
 

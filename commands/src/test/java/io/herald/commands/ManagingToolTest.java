@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.herald.commands.FakeCluster.Answer;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.commands.client.ManagingTool;
-import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.client.Kubeconfig;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,13 +2,13 @@ package io.herald.commands;
 
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.allocator.explain.ServiceExplainer;
+import io.herald.commands.documents.DocumentException;
+import io.herald.commands.documents.DocumentReader;
+import io.herald.commands.documents.Documents;
+import io.herald.commands.documents.SnapshotReader;
 import io.herald.commands.explain.Diagnosis;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.PreviewSettings;
-import io.herald.kubernetes.documents.DocumentException;
-import io.herald.kubernetes.documents.DocumentReader;
-import io.herald.kubernetes.documents.Documents;
-import io.herald.kubernetes.documents.SnapshotReader;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.snapshot.ClusterSnapshot;

@@ -1,11 +1,11 @@
 package io.herald.commands.bundle;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.AccessException;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ScrapedMetrics;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.documents.TreeWriter;
+import io.herald.commands.documents.TreeWriter;
 import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import io.herald.view.SpeakerView;

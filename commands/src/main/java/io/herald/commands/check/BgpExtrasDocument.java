@@ -1,9 +1,9 @@
 package io.herald.commands.check;
 
+import io.herald.commands.access.AccessException;
+import io.herald.commands.documents.Documents;
+import io.herald.commands.documents.LiveCluster;
 import io.herald.configuration.BgpExtras;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.documents.Documents;
-import io.herald.kubernetes.documents.LiveCluster;
 import io.herald.model.json.Json;
 import io.herald.model.meta.ObjectRef;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.herald.commands.check;
 
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.Subcommand;
-import io.herald.kubernetes.documents.Documents;
-import io.herald.kubernetes.documents.LiveCluster;
+import io.herald.commands.documents.Documents;
+import io.herald.commands.documents.LiveCluster;
 import io.herald.model.config.ConfigurationProblem;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.herald.commands.check;
 
 import io.herald.commands.doctor.DoctorChecks;
+import io.herald.commands.documents.Document;
+import io.herald.commands.documents.Documents;
 import io.herald.commands.preview.AllocatorDecisions;
-import io.herald.kubernetes.documents.Document;
-import io.herald.kubernetes.documents.Documents;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;

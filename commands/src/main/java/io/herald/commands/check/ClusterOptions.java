@@ -1,10 +1,10 @@
 package io.herald.commands.check;
 
 import io.herald.commands.cli.KubeconfigOptions;
+import io.herald.commands.documents.Documents;
+import io.herald.commands.documents.LiveCluster;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.client.Kubeconfig;
-import io.herald.kubernetes.documents.Documents;
-import io.herald.kubernetes.documents.LiveCluster;
 import io.herald.speaker.settings.PodNamespace;
 import java.io.IOException;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.herald.commands.check;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.herald.commands.documents.Document;
+import io.herald.commands.documents.DocumentReader;
+import io.herald.commands.documents.Documents;
 import io.herald.configuration.Spelling;
-import io.herald.kubernetes.documents.Document;
-import io.herald.kubernetes.documents.DocumentReader;
-import io.herald.kubernetes.documents.Documents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

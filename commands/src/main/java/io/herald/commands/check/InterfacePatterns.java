@@ -1,7 +1,7 @@
 package io.herald.commands.check;
 
-import io.herald.kubernetes.documents.Document;
-import io.herald.kubernetes.documents.Documents;
+import io.herald.commands.documents.Document;
+import io.herald.commands.documents.Documents;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.json.Json;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.herald.commands.check;
 
 import io.herald.bgp.PeerRefusal;
 import io.herald.bgp.PeerRules;
+import io.herald.commands.documents.Documents;
 import io.herald.configuration.ConfigMapReader;
 import io.herald.configuration.ConfigMapSource;
 import io.herald.configuration.CustomResourceReader;
 import io.herald.configuration.ResourceSource;
-import io.herald.kubernetes.documents.Documents;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.BgpPeer;
 import io.herald.model.config.Configuration;

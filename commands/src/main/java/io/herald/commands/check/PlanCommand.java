@@ -2,12 +2,12 @@ package io.herald.commands.check;
 
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.documents.Documents;
+import io.herald.commands.documents.LiveCluster;
+import io.herald.commands.documents.SnapshotReader;
 import io.herald.commands.preview.Preview;
 import io.herald.commands.preview.ServiceChange;
 import io.herald.commands.preview.SessionChange;
-import io.herald.kubernetes.documents.Documents;
-import io.herald.kubernetes.documents.LiveCluster;
-import io.herald.kubernetes.documents.SnapshotReader;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.json.Records;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.herald.commands.check;
 
 import io.herald.allocator.explain.RoutedInsideSubnet;
-import io.herald.kubernetes.documents.Documents;
+import io.herald.commands.documents.Documents;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.Cidr;

@@ -1,6 +1,6 @@
 package io.herald.commands.cli;
 
-import io.herald.kubernetes.documents.TreeWriter;
+import io.herald.commands.documents.TreeWriter;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

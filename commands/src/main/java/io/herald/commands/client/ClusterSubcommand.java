@@ -1,9 +1,9 @@
 package io.herald.commands.client;
 
+import io.herald.commands.access.ClusterAccess;
 import io.herald.commands.cli.KubeconfigOptions;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
-import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.client.Kubeconfig;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,8 +2,8 @@ package io.herald.commands.client;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.commands.access.AccessException;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.json.Json;

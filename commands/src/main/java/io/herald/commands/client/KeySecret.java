@@ -1,7 +1,7 @@
 package io.herald.commands.client;
 
 import com.google.gson.JsonObject;
-import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.model.json.Json;
 import java.io.IOException;
 

@@ -1,7 +1,7 @@
 package io.herald.commands.client;
 
 import com.google.gson.JsonParseException;
-import io.herald.kubernetes.access.AccessException;
+import io.herald.commands.access.AccessException;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;

@@ -1,7 +1,7 @@
 package io.herald.commands.doctor;
 
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.commands.access.AccessException;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;

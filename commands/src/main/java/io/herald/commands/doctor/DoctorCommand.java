@@ -2,6 +2,7 @@ package io.herald.commands.doctor;
 
 import com.google.gson.JsonObject;
 import io.herald.allocator.explain.AllocatorProblems;
+import io.herald.commands.access.AccessException;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
@@ -14,7 +15,6 @@ import io.herald.commands.report.FixAdvice;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.ReturnPaths;
 import io.herald.commands.report.StrictOption;
-import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;

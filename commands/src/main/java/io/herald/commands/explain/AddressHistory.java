@@ -1,8 +1,8 @@
 package io.herald.commands.explain;
 
+import io.herald.commands.access.AccessException;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.commands.client.HeraldClient;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.model.json.Json;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.AllocatorSection;

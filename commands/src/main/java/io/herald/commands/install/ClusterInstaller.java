@@ -1,12 +1,12 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.AccessException;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.InstallRecord;
 import io.herald.commands.client.PodCreationFailures;
 import io.herald.commands.doctor.CiliumPoolsCheck;
 import io.herald.commands.undo.WorkingRevision;
-import io.herald.kubernetes.access.AccessException;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.io.InterruptedIOException;

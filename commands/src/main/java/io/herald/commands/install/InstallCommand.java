@@ -1,15 +1,15 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.commands.check.CheckCommand;
 import io.herald.commands.cli.KubeconfigOptions;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.cli.Terminal;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
-import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.commands.documents.TreeWriter;
 import io.herald.kubernetes.client.Kubeconfig;
-import io.herald.kubernetes.documents.TreeWriter;
 import io.herald.model.json.Json;
 import io.herald.view.Speakers;
 import java.io.IOException;

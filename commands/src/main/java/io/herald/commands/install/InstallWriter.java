@@ -1,9 +1,9 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.AccessException;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.commands.client.InstallRecord;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.KubectlProgram;
+import io.herald.commands.documents.TreeWriter;
 import io.herald.kubernetes.client.Kubeconfig;
-import io.herald.kubernetes.client.KubectlProgram;
-import io.herald.kubernetes.documents.TreeWriter;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.io.InterruptedIOException;

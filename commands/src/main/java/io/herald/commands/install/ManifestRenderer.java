@@ -1,8 +1,8 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
-import io.herald.kubernetes.documents.Document;
-import io.herald.kubernetes.documents.DocumentReader;
+import io.herald.commands.documents.Document;
+import io.herald.commands.documents.DocumentReader;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.commands.access.AccessException;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.AccessException;
 import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.UpdateWithDownNodes;
 import io.herald.commands.doctor.SettingsCheck;
-import io.herald.kubernetes.access.AccessException;
 import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.AccessException;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.kubernetes.AllocatorAccess;
 import io.herald.kubernetes.AllocatorAccess.Permission;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.client.KubernetesSettings;
 import java.util.ArrayList;
 import java.util.List;

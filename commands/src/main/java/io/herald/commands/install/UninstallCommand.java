@@ -1,12 +1,12 @@
 package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.ManagingTool;
-import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.herald.commands.move;
 
+import io.herald.commands.access.AccessException;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.client.HeraldClient;
-import io.herald.kubernetes.access.AccessException;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServiceAnnotation;

@@ -1,12 +1,12 @@
 package io.herald.commands.undo;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.access.AccessException;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.client.InstallRecord;
 import io.herald.commands.doctor.SettingsCheck;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.json.Json;
 import io.herald.view.SpeakerPod;

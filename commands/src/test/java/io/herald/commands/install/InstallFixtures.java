@@ -2,7 +2,7 @@ package io.herald.commands.install;
 
 import com.google.gson.JsonObject;
 import io.herald.commands.client.InstallRecord;
-import io.herald.kubernetes.documents.DocumentReader;
+import io.herald.commands.documents.DocumentReader;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,9 +3,9 @@ package io.herald.commands.preview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
-import io.herald.kubernetes.documents.DocumentReader;
-import io.herald.kubernetes.documents.Documents;
-import io.herald.kubernetes.documents.SnapshotReader;
+import io.herald.commands.documents.DocumentReader;
+import io.herald.commands.documents.Documents;
+import io.herald.commands.documents.SnapshotReader;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ClusterSnapshot;

@@ -3,8 +3,8 @@ package io.herald.commands.preview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.documents.DocumentReader;
 import io.herald.configuration.ActiveConfiguration;
-import io.herald.kubernetes.documents.DocumentReader;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.api.ConfigurationMemory;
 import io.herald.model.config.BgpConfiguration;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.herald.commands.access.ClusterAccess;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.Selection;
@@ -52,7 +53,7 @@ public final class ClusterApi implements AutoCloseable {
     try {
       // A speaker's short ping timeout would fail requests on a busy machine, and tests do not
       // repeat them.
-      return new ClusterApi(ApiConnection.openForCli(new Kubeconfig(kubeconfig, Optional.empty())));
+      return new ClusterApi(ClusterAccess.connect(new Kubeconfig(kubeconfig, Optional.empty())));
     } catch (IOException e) {
       throw new LabException("cannot read the kubeconfig: " + e.getMessage(), e);
     }

@@ -108,10 +108,10 @@ final class ModuleRules {
   private static final String LAB = "io.herald.lab..";
 
   @ArchTest
-  static final ArchRule kubernetesClient_onlyInKubernetes =
+  static final ArchRule kubernetesClient_onlyWhereConnectionsAreOpened =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.herald.kubernetes..", LAB)
+          .resideOutsideOfPackages("io.herald.kubernetes..", "io.herald.commands.access", LAB)
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.kubernetes..", "okhttp3", "okhttp3.internal..");

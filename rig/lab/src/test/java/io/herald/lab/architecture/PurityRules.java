@@ -5,7 +5,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasModifiers.Predicates.modifier;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
@@ -20,7 +19,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.herald.commands.Main;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
@@ -178,14 +176,11 @@ final class PurityRules {
           .orShould()
           .callMethod(Instant.class, "now");
 
-  /** Only commands, and the kubectl that logs in for them, write to a terminal. Other code logs. */
+  /** Only commands write to a terminal. Other code logs. */
   @ArchTest
   static void speaker_writesNothingToStandardStreams(JavaClasses all) {
     NO_CLASSES_SHOULD_ACCESS_STANDARD_STREAMS.check(
-        all.that(
-            resideOutsideOfPackages("io.herald.lab..", "io.herald.commands..")
-                .and(not(type(Main.class)))
-                .and(not(simpleName("ProxyProcess")))));
+        all.that(resideOutsideOfPackages("io.herald.lab..", "io.herald.commands..")));
   }
 
   @ArchTest static final ArchRule logs_goThroughSlf4j = NO_CLASSES_SHOULD_USE_JAVA_UTIL_LOGGING;
