@@ -4,21 +4,17 @@ import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.commands.cli.Version;
 import io.herald.model.problem.Problem;
-import io.herald.runtime.RuntimeKind;
-import io.herald.speaker.HeapTrimmer;
-import io.herald.speaker.SpeakerProcess;
+import io.herald.speaker.SpeakerLauncher;
 import io.herald.speaker.logs.Logs;
 import io.herald.speaker.settings.LogLevel;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.settings.SettingsException;
 import io.herald.speaker.settings.SettingsLoader;
-import io.herald.speaker.startup.DefaultTls;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +110,7 @@ final class SpeakerCommand implements Callable<Integer> {
     try {
       var settings = settings(log);
       Logs.start(settings.log().level());
-      run(settings);
+      SpeakerLauncher.run(settings);
       return ExitCode.OK.status();
     } catch (SettingsException e) {
       e.problems().forEach(log::error);
@@ -136,40 +132,6 @@ final class SpeakerCommand implements Callable<Integer> {
       log.info("ignored MetalLB's settings that have no effect here: {}", ignored);
     }
     return loader.load();
-  }
-
-  private static void run(Settings settings) {
-    DefaultTls.trustNobody();
-    if (RuntimeKind.current() == RuntimeKind.NATIVE) {
-      HeapTrimmer.start();
-    }
-    var process = new SpeakerProcess(settings);
-    var ended = new CountDownLatch(1);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(process, ended), "sigterm"));
-    try {
-      process.run();
-    } finally {
-      ended.countDown();
-    }
-  }
-
-  /**
-   * Stops the speaker, and waits until it has shut down. This shutdown hook is meant for SIGTERM
-   * and SIGINT. The JVM also runs it at a normal exit, where the speaker has already ended and it
-   * does nothing.
-   */
-  private static void stop(SpeakerProcess process, CountDownLatch ended) {
-    if (ended.getCount() == 0) {
-      return;
-    }
-    process.stop("signal");
-    try {
-      ended.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    // Exit with 0. After SIGTERM the JVM would exit with 143, which looks like a failure.
-    Runtime.getRuntime().halt(ExitCode.OK.status());
   }
 
   Map<String, String> flags() {

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * GraalVM's collector would otherwise let garbage fill the whole heap, which wastes memory and
  * makes the collection longer. It has no option to size the heap by its live objects.
  */
-public final class HeapTrimmer {
+final class HeapTrimmer {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /**
@@ -27,7 +27,7 @@ public final class HeapTrimmer {
   }
 
   /** Starts a daemon thread that checks this process's heap. */
-  public static void start() {
+  static void start() {
     Runtime runtime = Runtime.getRuntime();
     var trimmer = new HeapTrimmer(() -> runtime.totalMemory() - runtime.freeMemory(), runtime::gc);
     new Loop(

@@ -10,8 +10,8 @@ import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
-import io.herald.speaker.metrics.SpeakerState;
 import io.herald.view.ClusterProblems;
+import io.herald.view.SharedProblems;
 import io.herald.view.SpeakerStatuses;
 import io.herald.view.SpeakerUpdate;
 import io.herald.view.SpeakerView;
@@ -237,7 +237,7 @@ public final class DoctorChecks {
             .map(SpeakerReport::node)
             .findFirst();
     if (speaker.isEmpty()) {
-      findings.add(SpeakerState.conflict(node, address, mac));
+      findings.add(SharedProblems.addressConflict(node, address, mac));
     } else if (isCompetitor(speaker.get(), address)) {
       findings.add(
           Problem.error(

@@ -3,7 +3,7 @@ package io.herald.commands.doctor;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
-import io.herald.speaker.startup.UpdateTrial;
+import io.herald.view.SharedProblems;
 import io.herald.view.SpeakerPod;
 import io.herald.view.SpeakerView;
 import io.herald.view.Speakers;
@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class StoppedUpdateCheck {
   /**
    * The age by which a new speaker pod should be ready, even after the longest trial period for
-   * which {@link UpdateTrial} keeps it unready.
+   * which it keeps itself unready.
    */
   private static final Duration MAX_START = Duration.ofMinutes(5);
 
@@ -43,7 +43,8 @@ public final class StoppedUpdateCheck {
     }
     String reason = pod.notRunningReason().isEmpty() ? "" : " (" + pod.notRunningReason() + ")";
     return Optional.of(
-        UpdateTrial.stopped(pod.node(), "its new pod " + pod.name() + " is not ready" + reason)
+        SharedProblems.updateStopped(
+                pod.node(), "its new pod " + pod.name() + " is not ready" + reason)
             .warningIf(pod.beingReplaced()));
   }
 }

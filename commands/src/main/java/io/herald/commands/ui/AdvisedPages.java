@@ -6,7 +6,7 @@ import io.herald.commands.report.FixAdvice;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.problem.Problem;
-import io.herald.speaker.page.PageFile;
+import io.herald.view.PageFile;
 import java.io.IOException;
 
 /** The status page with each problem's fix worded for the installation, which no speaker knows. */

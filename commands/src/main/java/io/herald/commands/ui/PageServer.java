@@ -2,7 +2,7 @@ package io.herald.commands.ui;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.herald.speaker.page.PageFile;
+import io.herald.view.PageFile;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

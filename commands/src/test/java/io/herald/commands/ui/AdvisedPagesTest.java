@@ -11,7 +11,7 @@ import io.herald.model.json.Records;
 import io.herald.model.problem.Fix;
 import io.herald.model.state.NodeProblems;
 import io.herald.model.state.StateDocument.WireFault;
-import io.herald.speaker.page.PageFile;
+import io.herald.view.PageFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -8,8 +8,8 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.problem.Problem;
-import io.herald.model.problem.ProblemCode;
 import io.herald.model.routing.RoutedAddress;
+import io.herald.view.SharedProblems;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -167,16 +167,11 @@ public final class SpeakerState implements AnnouncerListener {
             address ->
                 competitors(address).stream()
                     .filter(mac -> !isSpeaker(mac))
-                    .map(mac -> conflict(node, address.toString(), mac.toString())))
+                    .map(
+                        mac ->
+                            SharedProblems.addressConflict(
+                                node, address.toString(), mac.toString())))
         .toList();
-  }
-
-  public static Problem conflict(String node, String address, String mac) {
-    return Problem.error(
-        ProblemCode.ADDRESS_CONFLICT,
-        node,
-        "another host, with MAC %s, answers for %s as well".formatted(mac, address),
-        "look up that MAC address in your switch or DHCP server, and give the host another address, or remove this one from spec.addresses of its IPAddressPool. This error ends 150 s after the host's last answer");
   }
 
   PoolTrend trend() {

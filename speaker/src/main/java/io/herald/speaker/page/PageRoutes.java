@@ -18,6 +18,7 @@ import akka.management.javadsl.ManagementRouteProviderSettings;
 import io.herald.bootstrap.forming.FormingSetup;
 import io.herald.speaker.http.Access;
 import io.herald.speaker.http.RoutesSetup;
+import io.herald.view.PageFile;
 import java.util.List;
 
 /**
@@ -99,6 +100,6 @@ public final class PageRoutes extends AllDirectives implements ManagementRoutePr
     ContentType content =
         MediaTypes.customWithOpenCharset(type[0], type[1], new java.util.HashMap<>(), false)
             .toContentType(HttpCharsets.UTF_8);
-    return complete(HttpEntities.create(content, file.read()));
+    return complete(HttpEntities.create(content, PageResources.read(file)));
   }
 }

@@ -14,6 +14,7 @@ import io.herald.runtime.threads.Threads;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.startup.TrialRecord.Parts;
+import io.herald.view.SharedProblems;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -219,7 +220,10 @@ public final class UpdateTrial {
             .filter(unused -> !update.isLast())
             .or(
                 () ->
-                    Optional.of(update.isLast() ? stoppedAtLast(node, cause) : stopped(node, cause))
+                    Optional.of(
+                            update.isLast()
+                                ? stoppedAtLast(node, cause)
+                                : SharedProblems.updateStopped(node, cause))
                         .filter(unused -> hasLasted(faultySince, FAULT_GRACE, now)));
     String waiting =
         faulty
@@ -237,16 +241,6 @@ public final class UpdateTrial {
 
   private static boolean hasLasted(Optional<Duration> since, Duration time, Duration now) {
     return since.filter(start -> now.minus(start).compareTo(time) >= 0).isPresent();
-  }
-
-  /** Returns the problem that a rolling update has stopped at a node, with how to undo it. */
-  public static Problem stopped(String node, String cause) {
-    return Problem.error(
-        ProblemCode.UPDATE_STOPPED,
-        node,
-        "the update has stopped at this node, because " + cause,
-        "correct the cause, or run kubectl herald undo. Do so before any node or kubelet restarts,"
-            + " because Kubernetes then replaces that node's working speaker too (docs/upgrade.md)");
   }
 
   /** {@code kubectl herald undo} copies an earlier speaker, and none is left at the last node. */

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.herald.view.PageFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,8 @@ final class ScriptedCluster implements AutoCloseable {
     this.nodes = nodes;
     this.addresses = addresses;
     for (PageFile file : PageFile.values()) {
-      server.createContext("/" + file.path(), request -> send(request, file.type(), file.read()));
+      server.createContext(
+          "/" + file.path(), request -> send(request, file.type(), PageResources.read(file)));
     }
     server.createContext("/" + PageFile.DATA, this::sendData);
     server.start();

@@ -3,6 +3,7 @@ package io.herald.lab.architecture;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.health.NodeFailureDetector;
 import io.herald.model.nodes.NodeView;
+import io.herald.speaker.SpeakerLauncher;
 
 /**
  * The allowed dependencies between the modules, and from each module to external libraries and
@@ -103,6 +105,22 @@ final class ModuleRules {
           .whereLayer("commands")
           .mayOnlyBeAccessedByLayers("lab")
           .ensureAllClassesAreContainedInArchitecture();
+
+  /**
+   * The commands launch a speaker, check its settings and set up logging, and need nothing else.
+   */
+  @ArchTest
+  static final ArchRule commands_knowNoInternalsOfTheSpeaker =
+      noClasses()
+          .that()
+          .resideInAPackage("io.herald.commands..")
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage("io.herald.speaker..")
+                  .and(
+                      resideOutsideOfPackages(
+                          "io.herald.speaker.settings", "io.herald.speaker.logs"))
+                  .and(not(type(SpeakerLauncher.class))));
 
   /** The lab is test infrastructure, so it may use any library. */
   private static final String LAB = "io.herald.lab..";

@@ -1,9 +1,6 @@
-package io.herald.speaker.page;
+package io.herald.view;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -53,22 +50,8 @@ public enum PageFile {
     return type;
   }
 
-  byte[] read() {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    for (String resource : resources.split(" ", -1)) {
-      all.writeBytes(read(resource));
-    }
-    return all.toByteArray();
-  }
-
-  private static byte[] read(String resource) {
-    try (InputStream file = PageFile.class.getResourceAsStream("/page/" + resource)) {
-      if (file == null) {
-        throw new IllegalStateException("/page/" + resource + " is not on the class path");
-      }
-      return file.readAllBytes();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Returns the names of the speaker's resources whose concatenation is this file. */
+  public List<String> resources() {
+    return List.of(resources.split(" ", -1));
   }
 }
