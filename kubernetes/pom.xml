@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>herald-kubernetes</artifactId>
-  <description>The only code that talks to the Kubernetes API.</description>
+  <description>The connection to the Kubernetes API, and the speakers' watches and writers.</description>
 
   <dependencies>
     <dependency>
