@@ -100,7 +100,7 @@ class MissingSpeakersTest {
   private void n2Says(String... sections) {
     String state =
         """
-        {"speaker": {"version": "0.1.0"}, "speakers": [
+        {"speaker": {"version": "0.8.0"}, "speakers": [
           {"node": "n1", "lane": "192.168.1.1:7946#1", "interfaces": [{"name": "eth0",
            "mac": "02:00:00:00:00:01", "carrier": true, "arp": true, "subnets": ["192.168.1.1/24"]}]},
           {"node": "n2", "lane": "192.168.1.2:7946#1", "interfaces": [{"name": "eth0",
@@ -146,16 +146,15 @@ class MissingSpeakersTest {
             node -> Json.text(node, "speaker").equals("unknown") && !Json.has(node, "addresses"));
   }
 
-  /** A speaker before version 0.7.0 reports no runtime. */
   @ParameterizedTest
-  @CsvSource({"native, native, 0.7.0 (native) 0", "jvm, jvm, 0.7.0 0", "'', jvm, 0.7.0 0"})
+  @CsvSource({"native, native, 0.8.0 (native) 0", "jvm, jvm, 0.8.0 0"})
   void status_showsTheRuntime_ofTheSpeakersThatRespond(String reported, String runtime, String row)
       throws IOException {
     String state = "{\"speaker\": {\"version\": \"%s\", \"runtime\": \"%s\"}}";
     answers.put(
         "n2",
         new Answer(
-            200, state.formatted(reported.equals("native") ? "0.7.0-native" : "0.7.0", reported)));
+            200, state.formatted(reported.equals("native") ? "0.8.0-native" : "0.8.0", reported)));
 
     herald("status");
     assertThat(out).contains(row);
@@ -262,7 +261,7 @@ class MissingSpeakersTest {
 
   @Test
   void deadNodeThatWasDeleted_isNotAProblem() throws IOException {
-    answers.put("n1", new Answer(200, "{\"speaker\": {\"version\": \"0.1.0\"}}"));
+    answers.put("n1", new Answer(200, "{\"speaker\": {\"version\": \"0.8.0\"}}"));
     n2Says(ALLOCATES, WITHDRAWN.replace("n1", "n3"));
     assertThat(herald("status")).as(out).isZero();
   }

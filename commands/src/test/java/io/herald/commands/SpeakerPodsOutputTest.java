@@ -124,7 +124,7 @@ class SpeakerPodsOutputTest {
     assertNoProblem();
     assertThat(out).contains("Note: a speaker is starting or stopping on n2.");
 
-    // The speakers of 0.4.0 do not report replacedSpeakers.
+    // The young pod alone shows the update, even if no speaker reports it.
     firstSpeaker(STANDS_IN);
     pod("n2", "2", 5, false, "state: {waiting: {reason: ContainerCreating}}");
     assertNoProblem();

@@ -521,7 +521,7 @@ class ActiveConfigurationTest {
     assertThat(active(state).orElseThrow().bgp().advertisements()).hasSize(1);
   }
 
-  /** An older release lacks some of the definitions. */
+  /** A cluster can lack some of the definitions from the start. */
   @Test
   void definitionThatWasNeverThere_isNotWaitedFor() {
     ResourceSource a = pool("a", "10.0.0.0/24");

@@ -100,7 +100,7 @@ class RedactionTest {
         "mail ann.smith@mail.example.org now | mail (left out) now",
         "akka://herald@192.168.1.210:7946 up | akka://herald@192.168.1.210:7946 up",
         "token=abc.def-1 sent                | token=(left out)",
-        "version 0.1.0 in 2 s                | version 0.1.0 in 2 s",
+        "version 0.8.0 in 2 s                | version 0.8.0 in 2 s",
       })
   void log_keepsTheAddressesOfNodesAndServicesOnly(String line, String expected) {
     redaction.allowAddressesIn("ingress: [{ip: 192.168.1.210}, {ip: \"fd01::1\"}]");

@@ -86,7 +86,6 @@ class DeadEndpointsCheckTest {
             });
   }
 
-  /** Speakers of earlier releases neither report the feature nor implement it. */
   @Test
   void wanted_followsWhatASpeakerReports() {
     assertThat(DeadEndpointsCheck.isEnabled(new Scene().speaker("n1", "").asked())).isFalse();

@@ -88,8 +88,8 @@ final class DeadNodeLease {
         throw e;
       }
       // Continue without knowing which nodes the other speakers have declared dead. The server has
-      // refused the write to the Lease that records them, probably because the RBAC Role is from an
-      // earlier release.
+      // refused the write to the Lease that records them, probably because the RBAC Role lacks
+      // that permission.
       log.atWarn()
           .addKeyValue("reason", problem.message())
           .log(

@@ -224,7 +224,7 @@ public record SpeakerDaemonSet(
   /**
    * Returns whether this speaker may not even list the speaker pods, which means that Herald is
    * being uninstalled and its permissions are gone. A refusal to list DaemonSets alone does not
-   * mean that, because the manifests of earlier versions did not grant that permission.
+   * mean that, because an operator's own Role may lack that permission.
    */
   private boolean hasNoPermissions() throws IOException {
     return REFUSED.contains(list("/api/v1/namespaces/" + namespace + "/pods").status());
