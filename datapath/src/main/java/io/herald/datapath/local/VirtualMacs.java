@@ -13,6 +13,7 @@ import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.VirtualMacStatus;
+import io.herald.runtime.threads.BackOff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ public final class VirtualMacs {
   private MacVerifier verifier = new MacVerifier();
   private Map<Device, List<MacAddress>> beacons = Map.of();
   private Map<Device, List<MacAddress>> accepted = Map.of();
+  private final BackOff pauses = BackOff.exact(MIN_PAUSE, MAX_PAUSE);
   private long pause = MIN_PAUSE.toNanos();
   private long sentAt;
   private long readAt;
@@ -198,10 +200,10 @@ public final class VirtualMacs {
           macs.forEach(mac -> wire.send(device.name(), MacRules.beacon(mac)));
           wire.send(device.name(), MacRules.beacon(device.mac()));
         });
-    pause =
-        owned.equals(beacons) && pause > 0
-            ? Math.min(2 * pause, MAX_PAUSE.toNanos())
-            : MIN_PAUSE.toNanos();
+    if (!owned.equals(beacons) || pause == 0) {
+      pauses.reset();
+    }
+    pause = pauses.next().toNanos();
     beacons = owned;
     sentAt = now;
   }
