@@ -171,6 +171,21 @@ class StoppedUpdateTest {
   }
 
   @Test
+  void undo_revisionThatDiffersOnlyInANullTimestamp_isNoUpdate() throws IOException {
+    template("good");
+    cluster.put(
+        "controllerrevisions/speaker-good",
+        """
+        {"data": {"spec": {"template": {"metadata": {"creationTimestamp": null}, "spec": {%s}}}}}
+        """
+            .formatted(SPEC.formatted("good")));
+
+    assertThat(herald("undo")).as(out).isZero();
+
+    assertThat(out).contains("nothing to undo");
+  }
+
+  @Test
   void undo_asADryRun_namesTheChanges_andMakesNone() throws IOException {
     assertThat(herald("undo --dry-run")).as(out).isZero();
 

@@ -63,7 +63,7 @@ public final class ClusterAccess implements AutoCloseable {
    */
   public List<JsonObject> list(String path, Map<String, String> query) throws AccessException {
     List<JsonObject> objects = new ArrayList<>();
-    each(path, query, object -> objects.add(object));
+    each(path, query, objects::add);
     return objects;
   }
 

@@ -160,8 +160,7 @@ public final class Bundle {
           .each(
               path,
               Map.of(),
-              json -> {
-                JsonObject object = json;
+              object -> {
                 if (filter.test(object) && file.length() >= MAX_FILE_CHARACTERS) {
                   more.incrementAndGet();
                 } else if (filter.test(object)) {

@@ -247,7 +247,7 @@ public final class HeraldClient implements AutoCloseable {
             "/api/v1/namespaces/" + namespace + "/pods",
             Map.of("labelSelector", SpeakerPod.LABELS));
     pods.forEach(client::cachePod);
-    return new PodList(pods.stream().map(pod -> PodList.Pod.of(pod)).toList());
+    return new PodList(pods.stream().map(PodList.Pod::of).toList());
   }
 
   /**

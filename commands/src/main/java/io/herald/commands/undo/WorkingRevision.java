@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,11 +117,15 @@ public final class WorkingRevision {
   }
 
   private boolean isReplacedIn(JsonObject daemonSet) {
-    return Stream.of("spec", "metadata")
-        .anyMatch(
-            part ->
-                !Json.child(revision, "data", "spec", "template", part)
-                    .equals(Json.child(daemonSet, "spec", "template", part)));
+    return !template(Json.child(revision, "data")).equals(template(daemonSet));
+  }
+
+  private static List<JsonObject> template(JsonObject object) {
+    JsonObject template = Json.child(object, "spec", "template");
+    JsonObject metadata = Json.child(template, "metadata").deepCopy();
+    // Some versions of Kubernetes write this field as null, and a revision outlives an upgrade.
+    metadata.remove("creationTimestamp");
+    return List.of(metadata, Json.child(template, "spec"));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.herald.speaker.page;
 
-import com.google.gson.JsonObject;
 import io.herald.bootstrap.BootstrapSettings;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
@@ -33,18 +32,11 @@ record Roster(Map<SpeakerPod, String> hosts, Map<String, String> nodeReadiness) 
             settings.namespace(),
             settings.discovery().podLabelSelector());
     Map<SpeakerPod, String> hosts = new HashMap<>();
-    api.forEachPod(
-        json -> {
-          JsonObject pod = json;
-          hosts.put(SpeakerPod.of(pod), Json.text(pod, "status", "podIP"));
-        });
+    api.forEachPod(pod -> hosts.put(SpeakerPod.of(pod), Json.text(pod, "status", "podIP")));
     Map<String, String> readiness = new HashMap<>();
     if (withNodes) {
       api.forEachNode(
-          json -> {
-            JsonObject node = json;
-            readiness.put(Json.text(node, "metadata", "name"), Speakers.readiness(node));
-          });
+          node -> readiness.put(Json.text(node, "metadata", "name"), Speakers.readiness(node)));
     }
     return new Roster(hosts, readiness);
   }
