@@ -219,7 +219,11 @@ public final class LongLivedComponents implements AutoCloseable {
     var connectionRules =
         closeOnExit(
             ConnectionRules.start(
-                node, Nft.INSTALLED, () -> new PathProbeSender(packets), silentNodeTimeout));
+                node,
+                Nft.INSTALLED,
+                ConnectionRules.PROGRAM_FOLDER,
+                () -> new PathProbeSender(packets),
+                silentNodeTimeout));
     var selfTest =
         closeOnExit(new RuleSelfTest(options, Nft.INSTALLED, addressRules::isKubeProxyReplaced));
     selfTest.start();

@@ -18,6 +18,7 @@ import io.herald.model.spread.SpreadAddress;
 import io.herald.runtime.threads.Loop;
 import io.herald.runtime.threads.Progress;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionRules implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConnectionRules.class);
 
+  /** The folder in which a speaker keeps its eBPF program. */
+  public static final Path PROGRAM_FOLDER = Path.of("/sys/fs/bpf/herald");
+
   private final Nft nft;
   private final StaleConnections staleConnections = new StaleConnections();
   private final Loop loop = new Loop("herald-datapath", this::round);
@@ -60,6 +64,7 @@ public final class ConnectionRules implements AutoCloseable {
   private ConnectionRules(
       String node,
       Nft nft,
+      Path programFolder,
       Supplier<Consumer<List<PathProbe>>> senders,
       Duration silentNodeTimeout) {
     this.nft = nft;
@@ -67,6 +72,7 @@ public final class ConnectionRules implements AutoCloseable {
         new Reconciler(
             node,
             nft,
+            programFolder,
             Kernel::read,
             Kernel::tcpLoose,
             DupModule::mayBeLoadable,
@@ -79,6 +85,8 @@ public final class ConnectionRules implements AutoCloseable {
    * Creates an instance and starts its thread. The nftables rules of a previous speaker stay
    * unchanged until the allocator's table of spread addresses is known.
    *
+   * @param programFolder the folder in a BPF file system that keeps the eBPF program, which passes
+   *     packets where nftables cannot
    * @param senders creates a function that sends probe packets. It is called once for the probes of
    *     spread addresses, and once for the probes that find out to which nodes packets can be
    *     passed
@@ -88,9 +96,11 @@ public final class ConnectionRules implements AutoCloseable {
   public static ConnectionRules start(
       String node,
       Nft nft,
+      Path programFolder,
       Supplier<Consumer<List<PathProbe>>> senders,
       Duration silentNodeTimeout) {
-    ConnectionRules rules = new ConnectionRules(node, nft, senders, silentNodeTimeout);
+    ConnectionRules rules =
+        new ConnectionRules(node, nft, programFolder, senders, silentNodeTimeout);
     rules.loop.start();
     return rules;
   }

@@ -3,6 +3,7 @@ package io.herald.datapath.connections;
 import io.herald.datapath.connections.routing.LocalView;
 import io.herald.datapath.connections.routing.PathProbe;
 import io.herald.datapath.connections.routing.PathProbePlan;
+import io.herald.datapath.connections.routing.Ring;
 import io.herald.datapath.connections.routing.RuleLayout.Netfilter;
 import io.herald.datapath.connections.routing.Target;
 import io.herald.datapath.connections.script.Ruleset;
@@ -24,6 +25,7 @@ import io.herald.model.spread.SpreadAddress;
 import io.herald.model.state.NodeProblems;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -48,7 +50,8 @@ import org.slf4j.event.Level;
  *   <li>It tests whether the kernel supports the rules, if that test is due.
  *   <li>It computes the desired rules, a {@link Target}, from the allocator's table of spread
  *       addresses, the plan, and the state of the other nodes.
- *   <li>It has the {@link Installer} apply the next transaction toward that target.
+ *   <li>It has the {@link Installer} apply the next transaction toward that target. Where nftables
+ *       cannot pass packets, {@link ProgramRings} takes the target instead.
  *   <li>It sends the probes that test whether packets can be passed between this node and the
  *       others.
  * </ol>
@@ -183,6 +186,7 @@ final class Reconciler {
   private final BooleanSupplier dupMayBeLoadable;
   private final LongSupplier clock;
   private final Installer installer;
+  private final ProgramRings program;
   private final PathProber pathProber;
   private final RingProber ringProber;
 
@@ -206,6 +210,7 @@ final class Reconciler {
   Reconciler(
       String node,
       Nft nft,
+      Path programFolder,
       Supplier<HostState> kernel,
       BooleanSupplier tcpLoose,
       BooleanSupplier dupMayBeLoadable,
@@ -219,6 +224,7 @@ final class Reconciler {
     this.dupMayBeLoadable = dupMayBeLoadable;
     this.clock = clock;
     installer = new Installer(nft);
+    program = new ProgramRings(programFolder, clock.getAsLong());
     pathProber = new PathProber(nft, senders.get(), clock);
     ringProber = new RingProber(silentNodeTimeout, senders.get(), clock);
     LocalView view = LocalView.of(node, silentNodeTimeout);
@@ -237,7 +243,9 @@ final class Reconciler {
   NodeRulesStatus status() {
     return new NodeRulesStatus(
             state.problem().isEmpty() ? spreadingProblem : state.problem(),
-            state instanceof Ready && hasPassed(SETTLING_TIME, joinedAt, clock.getAsLong()),
+            program.isLoaded()
+                || (state instanceof Ready
+                    && hasPassed(SETTLING_TIME, joinedAt, clock.getAsLong())),
             state instanceof Ready ready ? ready.installed() : Set.of(),
             observed.held(),
             pathProber.results())
@@ -249,9 +257,13 @@ final class Reconciler {
    * Returns the nodes whose TCP connections would survive if a layer 2 address moved to this node.
    */
   RingStatus ringStatus() {
+    String problem =
+        program.isLoaded()
+            ? ""
+            : state.problem() + (program.problem().isEmpty() ? "" : "; " + program.problem());
     return hasRings()
-        ? new RingStatus(state.problem(), ringProber.reports(), ringProber.blocked())
-        : new RingStatus(state.problem(), List.of(), List.of());
+        ? new RingStatus(problem, ringProber.reports(), ringProber.blocked())
+        : new RingStatus(problem, List.of(), List.of());
   }
 
   private boolean isSupported() {
@@ -260,7 +272,8 @@ final class Reconciler {
 
   private boolean hasRings() {
     return isSupported()
-        && activeRuleset().filter(active -> active.layout().hasRings()).isPresent();
+        ? activeRuleset().filter(active -> active.layout().hasRings()).isPresent()
+        : program.hasRings();
   }
 
   /**
@@ -273,7 +286,9 @@ final class Reconciler {
             && observed.inputs().table().filter(List::isEmpty).isPresent()
             && consecutiveFailures == 0
             && status().settled();
-    long pause = (idle || !isSupported() ? RETRY_INTERVAL : ROUND_INTERVAL).toNanos();
+    long pause =
+        (idle || !(isSupported() || program.isLoaded()) ? RETRY_INTERVAL : ROUND_INTERVAL)
+            .toNanos();
     return hasRings() && consecutiveFailures == 0 ? Math.min(pause, ringProber.dueIn()) : pause;
   }
 
@@ -285,9 +300,13 @@ final class Reconciler {
   boolean reconcile(Inputs next) throws InterruptedException {
     long now = clock.getAsLong();
     checkSupport(next.reports(), now);
+    chooseKernel(now);
     observe(withTable(next, now), now);
-    if (!isSupported() || goal.isEmpty()) {
+    if (!(isSupported() || program.isLoaded()) || goal.isEmpty()) {
       return false;
+    }
+    if (program.isLoaded()) {
+      return runProgram(goal.get().target(), next, now);
     }
     try {
       boolean reached = install(goal.get(), next.reports(), now);
@@ -315,18 +334,45 @@ final class Reconciler {
   }
 
   void removeRules() throws IOException, InterruptedException {
+    program.remove();
     installer.remove();
+  }
+
+  /** Loads the eBPF program if nftables cannot pass packets, and removes it if nftables can. */
+  private void chooseKernel(long now) {
+    boolean wasLoaded = program.isLoaded();
+    if (state instanceof WithoutKubeProxy || state.problem().equals(NodeProblems.NO_DUP_MODULE)) {
+      program.load(now);
+    } else if (isSupported()) {
+      program.remove();
+    }
+    if (program.isLoaded() != wasLoaded) {
+      ringProber.restart();
+    }
+  }
+
+  private boolean runProgram(Target target, Inputs next, long now) {
+    program.step(target, now);
+    try {
+      return probeRings(next);
+    } catch (IOException e) {
+      log.debug("cannot read the probes of the eBPF program", e);
+      return false;
+    }
   }
 
   private void checkSupport(Map<String, SpeakerReport> reports, long now)
       throws InterruptedException {
     if (DataPlane.of(node, reports).replacesKubeProxy()) {
+      program.markNeeded(now);
       suspend(new WithoutKubeProxy());
     } else if (state instanceof Unchecked
-        || state instanceof WithoutKubeProxy
+        || (state instanceof WithoutKubeProxy && !program.lingers(now))
         || (state instanceof Unsupported last && now - last.since() >= RETRY_INTERVAL.toNanos())) {
       String problem = Kernel.problem(nft, Ruleset.sample());
-      if (problem.isEmpty()) {
+      if (problem.isEmpty() && program.lingers(now)) {
+        suspend(new WithoutKubeProxy());
+      } else if (problem.isEmpty()) {
         state = new Ready(Set.of());
         consecutiveFailures = 0;
         wasSupported = true;
@@ -348,8 +394,7 @@ final class Reconciler {
     if (!next.problem().equals(state.problem())) {
       log.atLevel(NodeProblems.isFault(next.problem()) ? Level.WARN : Level.INFO)
           .addKeyValue("reason", next.problem())
-          .log(
-              "this node cannot spread addresses, or pass the packets of a moved address to other nodes");
+          .log("nftables cannot pass packets to other nodes, so this node cannot spread addresses");
     }
     state = next;
     pathProber.reset();
@@ -372,7 +417,18 @@ final class Reconciler {
   private boolean probeRings(Inputs next) throws IOException {
     SpeakerReport own = next.reports().get(node);
     List<Link> links = own == null ? List.of() : own.links();
-    return hasRings() && ringProber.probe(activeRuleset().orElseThrow(), next.nodes(), links);
+    return hasRings()
+        && ringProber.probe(
+            isSupported() ? new NftRings(activeRuleset().orElseThrow()) : program,
+            next.nodes(),
+            links);
+  }
+
+  private boolean isTrusted(SpeakerReport own, LocalView.LinkFamily path, Ring.Peer peer) {
+    return !program.isLoaded()
+        || own.links().stream()
+            .filter(link -> link.name().equals(path.link()))
+            .anyMatch(link -> program.trusts(link.index(), path.family(), peer.macs()));
   }
 
   /** Computes a new {@link Target} if the inputs or this node's own observations have changed. */
@@ -399,7 +455,7 @@ final class Reconciler {
             || goal.isEmpty()
             || !next.plan().equals(observed.inputs().plan())
             || !next.reports().equals(observed.inputs().reports()))) {
-      ringProber.update(next, own);
+      ringProber.update(next, own, (path, peer) -> isTrusted(own, path, peer));
     }
     LocalView view =
         observed

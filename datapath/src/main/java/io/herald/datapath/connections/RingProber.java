@@ -2,18 +2,13 @@ package io.herald.datapath.connections;
 
 import io.herald.datapath.connections.routing.LocalView;
 import io.herald.datapath.connections.routing.MovableAddresses;
-import io.herald.datapath.connections.routing.ObservedProbe;
 import io.herald.datapath.connections.routing.PathProbe;
 import io.herald.datapath.connections.routing.Ring;
 import io.herald.datapath.connections.routing.RingVerifier;
-import io.herald.datapath.connections.script.Ruleset;
-import io.herald.datapath.kernel.NfTables;
 import io.herald.datapath.kernel.host.Device;
-import io.herald.datapath.kernel.script.NftNames;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
-import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
@@ -27,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -40,8 +36,7 @@ import org.slf4j.LoggerFactory;
  * to them at most once per {@link #INTERVAL}, and a {@link RingVerifier} for each ring evaluates
  * which probes came back.
  *
- * <p>The results are read by netlink, because starting {@code nft} that often would cost an idle
- * speaker too much CPU time. Not thread-safe.
+ * <p>Not thread-safe.
  */
 final class RingProber {
 
@@ -60,12 +55,6 @@ final class RingProber {
    * a long pause of this speaker followed by a single lost probe would make the peer time out.
    */
   private static final Duration MAX_ROUND = Duration.ofSeconds(1);
-
-  /**
-   * The tolerance when the age of a returned probe is computed from the remaining timeout of its
-   * nftables set element. The kernel's timeouts advance in ticks of up to 10 ms.
-   */
-  private static final Duration CLOCK_ERROR = Duration.ofMillis(30);
 
   private final Duration timeout;
   private final Consumer<List<PathProbe>> sender;
@@ -94,8 +83,13 @@ final class RingProber {
   /**
    * Determines again which layer 2 addresses exist and which nodes share a network segment with
    * this one. Call this method after the plan or a speaker's status report has changed.
+   *
+   * @param trusted whether packets may be passed to a peer before it has returned a probe
    */
-  void update(Reconciler.Inputs inputs, SpeakerReport own) {
+  void update(
+      Reconciler.Inputs inputs,
+      SpeakerReport own,
+      BiPredicate<LocalView.LinkFamily, Ring.Peer> trusted) {
     MovableAddresses next =
         timeout.isZero()
             ? MovableAddresses.NONE
@@ -109,8 +103,12 @@ final class RingProber {
             (path, segment) ->
                 verifiers.computeIfAbsent(
                     path,
-                    unused ->
-                        new RingVerifier(own.node(), path, segment, inputs.nodes(), timeout)));
+                    unused -> {
+                      var verifier =
+                          new RingVerifier(own.node(), path, segment, inputs.nodes(), timeout);
+                      verifier.distrust(peer -> !trusted.test(path, peer));
+                      return verifier;
+                    }));
     verifiers
         .values()
         .removeIf(verifier -> addresses.isEmpty() || verifier.ring().peers().isEmpty());
@@ -132,6 +130,12 @@ final class RingProber {
    */
   boolean needsUpdate() {
     return needsUpdate;
+  }
+
+  /** Forgets the results of all probes, because another part of the kernel now runs the rings. */
+  void restart() {
+    verifiers.clear();
+    needsUpdate = true;
   }
 
   Set<IpAddress> addresses() {
@@ -212,7 +216,7 @@ final class RingProber {
    * Evaluates which of the last probes came back and sends the next ones, if they are due. Returns
    * whether the result has changed the nodes with which this node exchanges packets.
    */
-  boolean probe(Ruleset ruleset, NodeView nodes, List<Link> links) throws IOException {
+  boolean probe(RingKernel kernel, NodeView nodes, List<Link> links) throws IOException {
     updateInterval(nodes);
     if (dueIn() > 0) {
       return false;
@@ -220,14 +224,15 @@ final class RingProber {
     Duration elapsed = Duration.ofNanos(Math.min(clock.getAsLong() - sentAt, MAX_ROUND.toNanos()));
     boolean changed = false;
     List<PathProbe> probes = new ArrayList<>();
-    for (Device device : ruleset.layout().devices()) {
+    for (Device device : kernel.layout().devices()) {
       boolean carrier =
           links.stream().anyMatch(link -> link.name().equals(device.name()) && link.carrier());
-      for (IpFamily family : ruleset.layout().families()) {
+      for (IpFamily family : kernel.layout().families()) {
         RingVerifier verifier = verifiers.get(new LocalView.LinkFamily(device.name(), family));
         if (verifier != null) {
           Ring before = verifier.ring();
-          verifier.evaluate(returned(ruleset, device, family), elapsed, nodes, carrier);
+          Duration sinceSent = Duration.ofNanos(clock.getAsLong() - sentAt);
+          verifier.evaluate(kernel.returned(device, family, sinceSent), elapsed, nodes, carrier);
           probes.addAll(verifier.probes());
           if (!verifier.ring().equals(before)) {
             changed = true;
@@ -252,17 +257,5 @@ final class RingProber {
         verifiers.values().stream().allMatch(verifier -> verifier.isSteady(nodes))
             ? IDLE_INTERVAL
             : INTERVAL;
-  }
-
-  private Set<MacAddress> returned(Ruleset ruleset, Device device, IpFamily family)
-      throws IOException {
-    Map<MacAddress, Duration> left =
-        NfTables.expiringMacs(
-            NftNames.tableFamily(family) + " " + ruleset.table(),
-            NftNames.set("returned", family, device));
-    Duration least =
-        ObservedProbe.LIFETIME.minusNanos(clock.getAsLong() - sentAt).minus(CLOCK_ERROR);
-    left.values().removeIf(time -> time.compareTo(least) < 0);
-    return left.keySet();
   }
 }

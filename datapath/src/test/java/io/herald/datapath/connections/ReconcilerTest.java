@@ -17,6 +17,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.state.NodeProblems;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,7 @@ class ReconcilerTest {
       new Reconciler(
           "a",
           FakeNft.running(this::nft),
+          Path.of("/nonexistent/herald"),
           () -> HostState.PLAIN,
           () -> tcpLoose,
           () -> false,

@@ -69,7 +69,9 @@ class RingProberTest {
             false);
     var plan = Plan.of(new PlanVersion(1, 1), List.of(planned), List.of());
     prober.update(
-        new Reconciler.Inputs(Optional.empty(), plan, reports, NodeView.EMPTY), reports.get("a"));
+        new Reconciler.Inputs(Optional.empty(), plan, reports, NodeView.EMPTY),
+        reports.get("a"),
+        (path, peer) -> true);
   }
 
   @Test

@@ -46,4 +46,8 @@ public final class Libc {
       throws LastErrorException;
 
   public static native int close(int fd);
+
+  /** Makes a system call with three arguments, for which the C library has no function. */
+  public static native long syscall(long number, long first, long second, long third)
+      throws LastErrorException;
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -91,4 +92,22 @@ public record Ring(
    * @param macs the MAC addresses from which the interface may send; a bond has several
    */
   public record Peer(String node, IpAddress nextHop, List<MacAddress> macs) {}
+
+  /**
+   * The first step of a packet's way around its circle.
+   *
+   * @param size the number of nodes in the circle, including this one
+   */
+  public record Hop(MacAddress next, int size) {}
+
+  /** Returns where this node passes an address's packets, unless it is alone in the circle. */
+  public Optional<Hop> hop(IpAddress address) {
+    OfAddress own = byAddress.get(address);
+    return own == null
+        ? members.stream().findFirst().map(next -> new Hop(next.macs().get(0), members.size() + 1))
+        : peers.stream()
+            .filter(peer -> peer.nextHop().equals(own.nextHop()))
+            .findFirst()
+            .map(next -> new Hop(next.macs().get(0), own.size()));
+  }
 }

@@ -127,6 +127,11 @@ public final class RingVerifier {
     peers.forEach((node, tracked) -> tracked.member = nodes.status(node) != NodeStatus.NODE_DOWN);
   }
 
+  /** Passes no packets to the matching peers until they have returned a probe. */
+  public void distrust(Predicate<Ring.Peer> unproven) {
+    peers.values().forEach(tracked -> tracked.member &= !unproven.test(tracked.peer));
+  }
+
   /**
    * Replaces the list of nodes on the network segment. An empty argument means that the plan and
    * the speakers' status reports no longer yield this segment. Peers that are no longer listed are

@@ -137,6 +137,16 @@ public record Target(
         .collect(Collectors.toSet());
   }
 
+  /**
+   * Returns whether both targets pass the packets of the same layer 2 addresses in the same way.
+   */
+  public boolean hasSameRingsAs(Target other) {
+    return layout.equals(other.layout)
+        && peers.equals(other.peers)
+        && rings.equals(other.rings)
+        && movableAddresses.equals(other.movableAddresses);
+  }
+
   public Backend localBackend(SpreadAddress entry) {
     return entry.backend(view.self()).orElseThrow();
   }

@@ -49,6 +49,12 @@ final class ProbeRules {
       """
           .formatted(ObservedProbe.LIFETIME.toSeconds());
 
+  /** The amount by which each node lowers the TTL of a ring's probe. */
+  static final int RING_STEP = 4;
+
+  /** The TTL of a ring's probe that has made both round trips. */
+  static final int RING_LAST_TTL = 48;
+
   private static final String RING_STEPS =
       """
       $ttl 48 update @returned$d { ether saddr } drop

@@ -72,7 +72,11 @@ class DataPathIT {
   private void startSpeaker(String node) {
     ConnectionRules path =
         ConnectionRules.start(
-            node, new Nft(network.node(node).inside(List.of("nft"))), () -> probe -> {}, TIMEOUT);
+            node,
+            new Nft(network.node(node).inside(List.of("nft"))),
+            network.programFolder(node),
+            () -> probe -> {},
+            TIMEOUT);
     path.updateReports(
         network.names().stream().collect(Collectors.toMap(name -> name, DataPathIT::report)));
     paths.put(node, path);
@@ -356,7 +360,11 @@ class DataPathIT {
         List.of("setpriv", "--bounding-set", "-net_admin", "--inh-caps", "-net_admin", "nft");
     try (ConnectionRules path =
         ConnectionRules.start(
-            "a", new Nft(network.node("a").inside(unprivileged)), () -> probe -> {}, TIMEOUT)) {
+            "a",
+            new Nft(network.node("a").inside(unprivileged)),
+            network.programFolder("a"),
+            () -> probe -> {},
+            TIMEOUT)) {
       await()
           .atMost(TIMEOUT)
           .untilAsserted(

@@ -58,7 +58,10 @@ class LargeRingIT {
       var started =
           network
               .node(node)
-              .call(() -> ConnectionRules.start(node, nft, () -> probes -> {}, TIMEOUT));
+              .call(
+                  () ->
+                      ConnectionRules.start(
+                          node, nft, network.programFolder(node), () -> probes -> {}, TIMEOUT));
       started.updateReports(reports);
       started.updateTable(List.of());
       rules.put(node, started);

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Nodes behind a router, and a client on its other side. Each node translates the Service's
@@ -37,12 +39,12 @@ final class SpreadNetwork implements AutoCloseable {
   static final int DOWNLOAD = 300_000;
   private static final int TIMEOUT_MILLIS = 10_000;
 
-  /** Sends each line of its input as a frame on the router's bridge. */
+  /** Sends each line of its input as a frame on the interface that its argument names. */
   private static final String SEND_FRAMES =
       """
       socket(my $raw, 17, 3, 0) or die $!;
-      my $bridge = pack 'S n i x12', 17, 0, `cat /sys/class/net/br0/ifindex`;
-      send($raw, pack('H*', $_), 0, $bridge) or die $! for map { split } <STDIN>;
+      my $link = pack 'S n i x12', 17, 0, `cat /sys/class/net/$ARGV[0]/ifindex`;
+      send($raw, pack('H*', $_), 0, $link) or die $! for map { split } <STDIN>;
       """;
 
   /** The netlink messages of nft 1.1.3 for a table "inet host" with an empty set of addresses. */
@@ -195,6 +197,11 @@ final class SpreadNetwork implements AutoCloseable {
     return socket;
   }
 
+  /** Returns where a node keeps its eBPF program. A test that needs one must mount the parent. */
+  Path programFolder(String node) {
+    return directory.path().resolve("bpf").resolve(node);
+  }
+
   Namespace node(String name) {
     return nodes.get(name);
   }
@@ -229,11 +236,17 @@ final class SpreadNetwork implements AutoCloseable {
   }
 
   List<Socket> connect(IpFamily family, int count) {
+    return connect(family, count, 0);
+  }
+
+  /** Opens connections from a port of the client, or from any if it is 0. */
+  List<Socket> connect(IpFamily family, int count, int from) {
     return client.call(
         () -> {
           List<Socket> connections = new ArrayList<>();
           for (int i = 0; i < count; i++) {
             Socket socket = keep(new Socket());
+            socket.bind(new InetSocketAddress(from));
             socket.connect(
                 new InetSocketAddress(address(family).toInetAddress(), 80), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -263,22 +276,38 @@ final class SpreadNetwork implements AutoCloseable {
             "-f",
             "-")
         .orThrow("nft");
-    IpAddress source = IpAddress.parse(family == IpFamily.IPV4 ? "10.1.0.1" : "fd01::1");
-    var to = new Endpoint(mac("a"), address(family), port);
-    String frames =
-        IntStream.range(20_000, 20_100)
-            .mapToObj(from -> new Endpoint(mac("z"), source, from))
-            .map(
-                from ->
-                    HexFormat.of().formatHex(new TcpSegment(from, to, 1, 1, flags, 64).encode()))
-            .collect(Collectors.joining("\n"));
-    router.runWithInput(frames, "perl", "-e", SEND_FRAMES).orThrow("perl");
+    send(IntStream.range(20_000, 20_100).mapToObj(from -> segment(family, "a", from, port, flags)));
     return Pattern.compile("packets (\\d+)")
         .matcher(router.run("nft", "list", "ruleset").output())
         .results()
         .mapToLong(match -> Long.parseLong(match.group(1)))
         .max()
         .orElseThrow();
+  }
+
+  /** Returns a segment from the client to a node, with the sequence numbers 1. */
+  static TcpSegment segment(IpFamily family, String node, int from, int to, int flags) {
+    IpAddress source = IpAddress.parse(family == IpFamily.IPV4 ? "10.1.0.1" : "fd01::1");
+    return new TcpSegment(
+        new Endpoint(mac("z"), source, from),
+        new Endpoint(mac(node), address(family), to),
+        1,
+        1,
+        flags,
+        64);
+  }
+
+  /** Sends segments from the router. */
+  void send(Stream<TcpSegment> segments) {
+    send(router, "br0", segments);
+  }
+
+  static void send(Namespace from, String link, Stream<TcpSegment> segments) {
+    String frames =
+        segments
+            .map(each -> HexFormat.of().formatHex(each.encode()))
+            .collect(Collectors.joining("\n"));
+    from.runWithInput(frames, "perl", "-e", SEND_FRAMES, link).orThrow("perl");
   }
 
   /** Returns the node that serves each connection, or the error that broke it. */

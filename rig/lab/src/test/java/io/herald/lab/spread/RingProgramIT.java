@@ -1,0 +1,342 @@
+package io.herald.lab.spread;
+
+import static io.herald.lab.spread.SpreadNetwork.servers;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.herald.datapath.connections.ConnectionRules;
+import io.herald.datapath.connections.routing.PathProbe;
+import io.herald.datapath.connections.script.ProgramMaps;
+import io.herald.datapath.kernel.BpfMap;
+import io.herald.datapath.kernel.IngressProgram;
+import io.herald.datapath.kernel.Nft;
+import io.herald.datapath.kernel.host.ProbeSource;
+import io.herald.datapath.kernel.script.BpfAssembler;
+import io.herald.lab.network.Namespace;
+import io.herald.lab.network.Sleep;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.NodeRulesStatus;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.testing.NeedsRoot;
+import io.herald.packets.frame.Endpoint;
+import io.herald.packets.frame.TcpSegment;
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Tests the eBPF program in a real kernel, on nodes whose {@code nft} lacks {@code dup}. Each test
+ * after the first breaks one assumption under which the program keeps connections.
+ */
+@NeedsRoot
+class RingProgramIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final IpFamily IPV4 = IpFamily.IPV4;
+
+  /** Runs nft, but fails on the statement dup as a kernel without that module does. */
+  private static final String WITHOUT_DUP =
+      """
+      script=$(cat)
+      case $script in *"dup to"*) echo "Error: Could not process rule: No such file or directory" >&2; exit 1;; esac
+      echo "$script" | nft "$@"
+      """;
+
+  private final SpreadNetwork network = new SpreadNetwork();
+  private final Map<String, ConnectionRules> rules = new TreeMap<>();
+  private final Path fileSystem = network.programFolder("a").getParent();
+
+  @BeforeEach
+  void mount() throws Exception {
+    Files.createDirectories(fileSystem);
+    run("mount", "-t", "bpf", "bpf", fileSystem.toString());
+    network.announce("a");
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    try (network) {
+      rules.values().forEach(ConnectionRules::stopAndDelete);
+      run("umount", "--lazy", fileSystem.toString());
+    }
+  }
+
+  private static void run(String... command) throws Exception {
+    assertThat(new ProcessBuilder(command).start().waitFor()).as(command[0]).isZero();
+  }
+
+  private void startAll() {
+    network.names().forEach(node -> start(node, false));
+    awaitRings(2);
+  }
+
+  private void start(String node, boolean hasDup) {
+    start(node, hasDup, network.programFolder(node));
+  }
+
+  private void start(String node, boolean hasDup, Path folder) {
+    Namespace host = network.node(node);
+    var nft =
+        new Nft(host.inside(hasDup ? List.of("nft") : List.of("sh", "-c", WITHOUT_DUP, "nft")));
+    var started =
+        host.call(
+            () ->
+                ConnectionRules.start(
+                    node, nft, folder, () -> probes -> send(node, probes), TIMEOUT));
+    started.updateReports(
+        network.names().stream().collect(Collectors.toMap(name -> name, this::report)));
+    var owner = List.of(new Candidate("a", LinkSelection.ALL));
+    var assignments =
+        Stream.of(IpFamily.values())
+            .map(SpreadNetwork::address)
+            .map(
+                each ->
+                    new Assignment(each, new TreeSet<>(), owner, 1, false, List.of(), List.of()))
+            .toList();
+    started.updatePlan(Plan.of(new PlanVersion(1, 1), assignments, List.of()));
+    started.updateTable(List.of());
+    rules.put(node, started);
+  }
+
+  private void send(String node, List<PathProbe> probes) {
+    SpreadNetwork.send(
+        network.node(node), "eth0", probes.stream().map(probe -> segment(node, probe)));
+  }
+
+  private static TcpSegment segment(String node, PathProbe probe) {
+    var from =
+        new Endpoint(SpreadNetwork.mac(node), ProbeSource.of(probe.address().family()), 50_000);
+    var to = new Endpoint(probe.via(), probe.address(), probe.port().port());
+    return new TcpSegment(from, to, 1, 0, TcpSegment.ACK, probe.ttl());
+  }
+
+  private int index(String node) {
+    return network.node(node).call(() -> NetworkInterface.getByName("eth0").getIndex());
+  }
+
+  private SpeakerReport report(String node) {
+    var subnets =
+        List.of(
+            new Cidr(SpreadNetwork.nextHop(node, IpFamily.IPV4), 24),
+            new Cidr(SpreadNetwork.nextHop(node, IpFamily.IPV6), 64));
+    var link = new Link("eth0", index(node), SpreadNetwork.mac(node), true, true, subnets);
+    return new SpeakerReport(node, new MemberId(node + ":7946#1"), List.of(link), false)
+        .withNodeRules(Optional.of(NodeRulesStatus.STARTING));
+  }
+
+  /**
+   * Waits until these speakers, or else all, reach a number of nodes and have told their kernel.
+   */
+  private void awaitRings(int nodes, String... speakers) {
+    for (String node : speakers.length == 0 ? rules.keySet() : List.of(speakers)) {
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(rules.get(node).ringStatus().rings())
+                      .as("%s: %s", node, rules.get(node).ringStatus())
+                      .hasSize(2)
+                      .allMatch(ring -> ring.nodes().size() == nodes));
+    }
+    Sleep.during(Duration.ofMillis(500));
+  }
+
+  /** Uses the connections without a pause until a node reaches another one. */
+  private void assertServedUntilVerified(List<Socket> connections, String node, String other) {
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              assertThat(servers(connections)).as("while %s starts", node).containsOnly("a");
+              return rules.get(node).ringStatus().reaches(other, IPV4);
+            });
+  }
+
+  private void assertSurviveEveryMove(List<Socket> connections, String owner) {
+    for (String next : List.of("b", "c", "a")) {
+      network.announce(next);
+      assertThat(servers(connections)).as("through %s", next).containsOnly(owner);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(IpFamily.class)
+  @Tag("gate")
+  void connections_surviveEveryMove_andAPacketOfNoConnectionMakesOneLap(IpFamily family)
+      throws IOException {
+    startAll();
+    var connections = network.connect(family, 10);
+    assertSurviveEveryMove(connections, "a");
+
+    network.announce("b");
+    assertThat(SpreadNetwork.request(connections.get(0), ".".repeat(100_000) + "?", 1))
+        .isEqualTo("a");
+    Socket halfClosed = connections.get(1);
+    halfClosed.getOutputStream().write('d');
+    halfClosed.shutdownOutput();
+    assertThat(halfClosed.getInputStream().readNBytes(SpreadNetwork.DOWNLOAD).length)
+        .isEqualTo(SpreadNetwork.DOWNLOAD);
+    assertThat(network.framesPerSegment(family, 80, TcpSegment.ACK)).isEqualTo(1 + 3);
+  }
+
+  @Test
+  void nodeWithNftablesIsInTheRing_connectionsOfBothKindsSurvive() {
+    network.names().forEach(node -> start(node, node.equals("b")));
+    awaitRings(2);
+    assertThat(network.programFolder("b")).doesNotExist();
+    for (IpFamily family : IpFamily.values()) {
+      for (String owner : network.names()) {
+        network.announce(owner);
+        assertSurviveEveryMove(network.connect(family, 5), owner);
+      }
+    }
+  }
+
+  @Test
+  void connectionsAreOlderThanTheProgram_theyEndOnTheirNode_andAreLearnedThere() {
+    var busy = network.connect(IPV4, 5);
+    var idle = network.connect(IPV4, 5);
+    var idleForLonger = network.connect(IpFamily.IPV6, 5);
+    start("a", false);
+    start("b", false);
+    assertServedUntilVerified(busy, "a", "b");
+    awaitRings(1);
+    assertThat(servers(idle)).as("while c has no program").containsOnly("a");
+    start("c", false);
+    awaitRings(2);
+    assertThat(servers(idleForLonger)).containsOnly("a");
+
+    List.of(busy, idle, idleForLonger).forEach(each -> assertSurviveEveryMove(each, "a"));
+  }
+
+  @Test
+  void speakersAreReplaced_idleAndMovedConnectionsSurvive() {
+    startAll();
+    var busy = network.connect(IPV4, 5);
+    var idle = network.connect(IPV4, 5);
+    network.announce("b");
+    for (String node : network.names()) {
+      rules.get(node).close();
+      assertThat(servers(busy)).as("without the speaker of %s", node).containsOnly("a");
+      start(node, false);
+      assertServedUntilVerified(busy, node, node.equals("a") ? "b" : "a");
+    }
+    assertSurviveEveryMove(idle, "a");
+  }
+
+  @Test
+  void clientReusesThePortOfAConnectionThatNeverClosed_theOldEntryTakesNoPacket() {
+    startAll();
+    // Node b learns the first connection, because no other node knows it.
+    network.send(Stream.of(SpreadNetwork.segment(IPV4, "b", 20_000, 80, TcpSegment.ACK)));
+    network.send(Stream.of(SpreadNetwork.segment(IPV4, "b", 20_001, 80, TcpSegment.SYN)));
+    var connections = new ArrayList<>(network.connect(IPV4, 1, 20_000));
+    connections.addAll(network.connect(IPV4, 1, 20_001));
+
+    assertSurviveEveryMove(connections, "a");
+  }
+
+  @Test
+  void floodsFillTheTables_theAnnouncingNodesConnectionsContinue() {
+    startAll();
+    var own = network.connect(IPV4, 5);
+    network.node("a").sysctl("ipv4/ip_forward", "0");
+    network.send(flood(TcpSegment.SYN));
+    assertSurviveEveryMove(own, "a");
+
+    network.send(flood(TcpSegment.ACK));
+    assertThat(servers(own)).containsOnly("a");
+    assertThat(servers(network.connect(IPV4, 5))).containsOnly("a");
+    await().atMost(TIMEOUT).until(() -> network.framesPerSegment(IPV4, 80, TcpSegment.ACK) > 1);
+    assertSurviveEveryMove(own, "a");
+  }
+
+  /** Returns more segments than both maps of connections hold, for ports that nothing serves. */
+  private static Stream<TcpSegment> flood(int flags) {
+    return IntStream.range(0, 200_000)
+        .mapToObj(n -> SpreadNetwork.segment(IPV4, "a", 1 + n % 10_000, 1000 + n / 10_000, flags));
+  }
+
+  @Test
+  void anotherProgramAttachesInFront_heraldsReturnsToTheFront() throws IOException {
+    startAll();
+    var connections = network.connect(IPV4, 5);
+    // The result 0 skips the programs after this one, as Cilium's does.
+    byte[] skipping = new BpfAssembler().set(BpfAssembler.Register.R0, 0).exit().encode();
+    int index = index("b");
+    try (var other = IngressProgram.load("other", skipping)) {
+      network
+          .node("b")
+          .call(
+              () -> {
+                other.attachInFront(index, fileSystem.resolve("other"));
+                return true;
+              });
+    }
+    Sleep.during(Duration.ofSeconds(4));
+    awaitRings(2);
+    assertSurviveEveryMove(connections, "a");
+  }
+
+  @Test
+  void noSpeakerRenewsTheProgram_itPassesNothing_andRemovalLeavesNothing() throws IOException {
+    startAll();
+    var connections = network.connect(IPV4, 5);
+    rules.get("a").close();
+    Sleep.during(Duration.ofMillis(500));
+    try (var lease = BpfMap.open(network.programFolder("a"), ProgramMaps.LEASE)) {
+      lease.put(
+          ProgramMaps.key(ProgramMaps.LEASE),
+          ProgramMaps.renewed(Optional.empty(), System.nanoTime()));
+    }
+    assertThat(network.framesPerSegment(IPV4, 80, TcpSegment.ACK)).isEqualTo(1);
+    await().atMost(TIMEOUT).until(() -> !rules.get("b").ringStatus().reaches("a", IPV4));
+
+    rules.values().forEach(ConnectionRules::stopAndDelete);
+    assertThat(network.names())
+        .allSatisfy(node -> assertThat(network.programFolder(node)).doesNotExist());
+    assertThat(servers(connections)).containsOnly("a");
+    network.announce("b");
+    assertThat(servers(connections)).allMatch(result -> result.contains("reset"));
+  }
+
+  @Test
+  void nodeHasNoBpfFileSystem_itSaysSo_andGetsNoPackets() {
+    var older = network.connect(IPV4, 5);
+    start("a", false);
+    start("b", false, fileSystem.resolveSibling("herald"));
+    start("c", false);
+    awaitRings(1, "a", "c");
+
+    assertThat(rules.get("b").ringStatus().problem())
+        .contains("; the eBPF program needs the capability BPF");
+    assertThat(rules.get("b").status().settled()).isFalse();
+    assertThat(servers(older)).containsOnly("a");
+  }
+}
