@@ -339,6 +339,11 @@ public final class RealCluster implements Rig, AutoCloseable {
   /** Installs Herald from another folder of {@code manifests}, such as an overlay. */
   public void installHerald(String folder) {
     kubectl("apply", "-k", "manifests/" + folder).orThrow("installing " + folder);
+    if (!folder.equals("base") && !network().hasKubeProxy()) {
+      var patch = "--patch-file=manifests/components/ebpf/speaker.yaml";
+      kubectl("-n", "herald-system", "patch", "daemonset/speaker", "--type=json", patch)
+          .orThrow("allowing the eBPF program");
+    }
     skipUpdateTrials();
   }
 

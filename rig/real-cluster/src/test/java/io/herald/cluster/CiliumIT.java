@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -121,8 +122,189 @@ class CiliumIT {
     }
   }
 
+  /** The tests of the modes in which Cilium replaces kube-proxy, and the eBPF program runs. */
+  abstract static class WithTheProgram extends Mode {
+    /** The limit for a reset. TCP retransmits after 6.2 s, and then only after 12.6 s. */
+    private static final Duration RESET_LIMIT = Duration.ofSeconds(10);
+
+    WithTheProgram(Path folder) {
+      super(folder);
+    }
+
+    @Override
+    void installAndServe() {
+      super.installAndServe();
+      workload.awaitRings();
+    }
+
+    @Test
+    @Order(2)
+    void healthyCluster_hasOneNote_andPingAnswersAsSoonAsTheService() {
+      installAndServe();
+      for (int i = 0; i < 5; i++) {
+        herald.service("new-" + i, "server");
+        var address = herald.awaitAddress("new-" + i);
+        herald.awaitPage(address);
+        ping(address);
+      }
+      targets.forEach(target -> ping(target.address()));
+      assertThat(assertHealthy()).containsOnlyOnce("Note:");
+    }
+
+    private void ping(String address) {
+      cluster
+          .clientHost()
+          .namespace()
+          .run("ping", "-c1", "-w1", address)
+          .orThrow("ping " + address);
+    }
+
+    @Test
+    @Order(3)
+    void announcingNodeIsSilent_newConnectionsAreServed_andNoneBreaks() {
+      installAndServe();
+      for (int millis : List.of(300, 1500, 4000)) {
+        var what = "the announcing node is silent for " + millis + " ms";
+        assertSurvive(
+            what,
+            () -> {
+              try (var local = request(ADDRESS);
+                  var anyNode = request(CLUSTER_ADDRESS)) {
+                pause(500);
+                silence(a, millis);
+                pause(1000);
+                for (var result : List.of(local.stop(), anyNode.stop())) {
+                  Figures.print(
+                      what,
+                      "no request was served for %.0f ms".formatted(result.longestGapMillis()));
+                  assertThat(result.longestGapMillis()).as(what).isLessThan(1000);
+                }
+              }
+            });
+      }
+    }
+
+    @Test
+    @Order(3)
+    void plannedMoves_breakNoConnection_evenAfterThePodsHaveChanged() {
+      installAndServe();
+      removeUdpPorts();
+      assertSurvive("a move", () -> moveAllTo(b));
+      assertSurvive(
+          "a cordon and a drain after the pods have changed",
+          () -> {
+            workload.scale(6);
+            herald.kubectl("cordon " + a);
+            await().until(() -> !announcers().contains(a));
+            var next = herald.awaitAnnouncer(CLUSTER_ADDRESS);
+            try {
+              assertThat(command("drain --wait=10s " + next)).contains("cannot be counted");
+            } finally {
+              command("drain --undo " + next);
+              herald.kubectl("uncordon " + a);
+            }
+          });
+      assertSurvive(
+          "a move after the pods have changed",
+          () -> {
+            workload.scale(9);
+            moveAllTo(c);
+          });
+      workload.scale(3);
+    }
+
+    private void moveAllTo(Node node) {
+      for (var address : List.of(ADDRESS, CLUSTER_ADDRESS)) {
+        assertThat(command("move " + address + " --to " + node)).contains("connections survive");
+      }
+    }
+
+    @Test
+    @Order(4)
+    void speakersAndAgentsRestart_movedConnectionsSurvive() {
+      installAndServe();
+      assertSurvive(
+          "the speakers are updated and the agents restart, after a move",
+          () -> {
+            moveAllTo(b);
+            herald.replaceSpeakers();
+            for (var node : cluster.nodes()) {
+              cluster.machine(node).stop(Cilium.AGENT);
+              pause(3000);
+              cluster.machine(node).start(Cilium.AGENT);
+              cilium.awaitHealthy(node);
+            }
+            workload.awaitRings();
+            workload.announceFrom(c, targets);
+          });
+    }
+
+    @RepeatedTest(3)
+    @Order(6)
+    void announcingNodeLosesPower_everyConnectionContinuesOrIsReset() {
+      installAndServe();
+      try (var connections = open();
+          var requests = request(CLUSTER_ADDRESS)) {
+        pause(1000);
+        a.powerOff();
+        pause(1000);
+        var outcomes =
+            connections.end(RESET_LIMIT.minusSeconds(1)).stream()
+                .filter(
+                    outcome ->
+                        !outcome.greeting().node().equals(a.name())
+                            || outcome.target().policy() == Target.Policy.Local)
+                .toList();
+        var hanging =
+            outcomes.stream()
+                .filter(outcome -> outcome.broken() && outcome.resetAt().isEmpty())
+                .toList();
+        int lost = requests.stop().lost();
+        Figures.print(
+            "the announcing node loses power",
+            "%d requests failed; of %d connections, %d continued and %d hung"
+                .formatted(
+                    lost,
+                    outcomes.size(),
+                    outcomes.stream().filter(each -> !each.broken()).count(),
+                    hanging.size()));
+        assertThat(hanging).isEmpty();
+        assertThat(lost).as("requests lost, of 40 in each second").isLessThanOrEqualTo(30);
+      }
+    }
+
+    @Test
+    @Order(8)
+    void programIsRemovedAndInstalled_underOpenConnections_noneBreaks() throws IOException {
+      installAndServe();
+      try (var learned = open()) {
+        terminal.succeed("bin/install --no-node-rules");
+        assertThat(cluster.nodes()).noneMatch(this::hasProgram);
+        assertThat(announcers()).containsExactly(a);
+        assertThat(learned.end()).noneMatch(Outcome::broken);
+      }
+      assertTakeoversWait("without the program", List.of(1500));
+      try (var busy = open();
+          var idle = HeldConnections.open(cluster.clientHost(), CLUSTER_ADDRESS, Target.WEB_PORT)) {
+        terminal.succeed("bin/install --node-rules");
+        workload.awaitRings();
+        assertThat(cluster.nodes()).allMatch(this::hasProgram);
+        assertThat(idle.cut()).isZero();
+        moveAllTo(b);
+        assertThat(busy.end()).noneMatch(Outcome::broken);
+      }
+      herald.uninstall();
+      await().until(() -> cluster.nodes().stream().noneMatch(this::hasProgram));
+    }
+
+    private boolean hasProgram(Node node) {
+      var test = cluster.machine(node).inside(List.of("ls", "/sys/fs/bpf/herald"));
+      return node.namespace().run(test.toArray(String[]::new)).output().contains("link-");
+    }
+  }
+
   @Nested
-  class WithoutKubeProxy extends Mode {
+  class WithoutKubeProxy extends WithTheProgram {
     WithoutKubeProxy(@TempDir Path folder) {
       super(folder);
     }
@@ -180,64 +362,6 @@ class CiliumIT {
     }
 
     @Test
-    @Order(2)
-    void healthyCluster_hasOneNote_andAnswersPing() {
-      installAndServe();
-
-      assertThat(assertHealthy()).containsOnlyOnce("Note:").contains("loadBalancer.mode=dsr");
-      for (var target : targets) {
-        cluster
-            .clientHost()
-            .namespace()
-            .run("ping", "-c1", "-w5", target.address())
-            .orThrow("ping " + target);
-      }
-    }
-
-    @Test
-    @Order(3)
-    void announcingNodeIsInterrupted_noConnectionBreaks() {
-      installAndServe();
-
-      assertTakeoversWait("with Cilium", List.of(300, 1500, 4000));
-    }
-
-    @Test
-    @Order(3)
-    void move_cutsTheConnections_asItSays() {
-      installAndServe();
-
-      try (var connections = open(Target.Policy.Cluster)) {
-        assertThat(move(CLUSTER_ADDRESS, b, connections))
-            .startsWith("all broke")
-            .contains("cuts the open connections");
-      }
-    }
-
-    @Test
-    @Order(4)
-    void agentsRestartInTurn_nothingMoves() {
-      installAndServe();
-
-      // Herald cannot know whether an agent has seen a change of the last seconds before it
-      // stopped.
-      pause(10_000);
-
-      assertSurvive(
-          "all agents restart",
-          () -> {
-            for (var node : cluster.nodes()) {
-              cluster.machine(node).stop(Cilium.AGENT);
-              pause(20_000);
-              cluster.machine(node).start(Cilium.AGENT);
-              cilium.awaitHealthy(node);
-            }
-          });
-
-      assertThat(announcers()).containsExactly(a);
-    }
-
-    @Test
     @Order(5)
     void agentIsDead_itsNodeGetsNoNewAddresses_andLosesThoseWhosePodsChange() {
       installAndServe();
@@ -255,7 +379,7 @@ class CiliumIT {
             assertThat(names)
                 .map(name -> herald.awaitAnnouncer(herald.awaitAddress(name)))
                 .doesNotContain(a);
-            assertAddressLeavesWhenItsPodsAreReplaced(false);
+            assertAddressLeavesWhenItsPodsAreReplaced(true);
           });
       cilium.awaitHealthy(a);
     }
@@ -330,7 +454,7 @@ class CiliumIT {
   }
 
   @Nested
-  class WithDsrAndMaglev extends Mode {
+  class WithDsrAndMaglev extends WithTheProgram {
     WithDsrAndMaglev(@TempDir Path folder) {
       super(folder);
     }
@@ -343,90 +467,6 @@ class CiliumIT {
     @AfterAll
     static void stop() throws IOException {
       CiliumIT.stop("dsr");
-    }
-
-    @Test
-    @Order(1)
-    void pageTurnsTheModeOn_andTheClusterIsHealthy() {
-      cilium.set("loadBalancer.mode=snat", "loadBalancer.algorithm=random");
-      installWithTheNodeRules();
-
-      follow("Choose Cilium's mode");
-      installAndServe();
-
-      await()
-          .atMost(Duration.ofSeconds(90))
-          .until(
-              () ->
-                  terminal
-                      .run("bin/herald doctor")
-                      .output()
-                      .contains("is Cilium with DSR and Maglev"));
-      assertThat(assertHealthy()).containsOnlyOnce("Note:");
-    }
-
-    @Test
-    @Order(2)
-    void move_doesWhatItSays_beforeAndAfterThePodsChange() {
-      installAndServe();
-      // These Services are younger than the pods, which have therefore never changed for them.
-      herald.kubectl("delete service local cluster");
-      workload.createServices(targets);
-      settle();
-
-      try (var connections = open(Target.Policy.Cluster)) {
-        assertThat(move(CLUSTER_ADDRESS, b, connections))
-            .startsWith("none broke")
-            .contains("connections survive");
-      }
-      try (var connections = open(Target.Policy.Local)) {
-        assertThat(move(ADDRESS, b, connections))
-            .startsWith("all broke")
-            .contains("cuts the open connections");
-      }
-      try (var older = open(Target.Policy.Cluster)) {
-        workload.scale(6);
-        pause(2000);
-        try (var younger = open(Target.Policy.Cluster)) {
-          assertThat(move(CLUSTER_ADDRESS, c, older))
-              .startsWith("some broke")
-              .contains(
-                  "keeps the connections that were opened after the pods last changed, at 20",
-                  "can reset older ones");
-          assertThat(younger.end(RECOVERY)).noneMatch(Outcome::broken);
-        }
-      }
-      try (var connections = open(Target.Policy.Local)) {
-        assertThat(move(ADDRESS, c, connections))
-            .startsWith("all broke")
-            .contains("cuts the open connections");
-      }
-    }
-
-    @Test
-    @Order(3)
-    void cordon_movesTheAddressOnlyIfItsServiceHasOnePod() {
-      installAndServe();
-      removeUdpPorts();
-      targets = CLUSTER;
-
-      try (var connections = open()) {
-        herald.kubectl("cordon " + a);
-        await().during(Duration.ofSeconds(6)).until(() -> announcers().equals(Set.of(a)));
-
-        herald.kubectl(
-            "annotate pods --field-selector=spec.nodeName="
-                + c
-                + " controller.kubernetes.io/pod-deletion-cost=1");
-        workload.scale(1);
-        await().until(() -> !announcers().contains(a));
-
-        var pod = herald.kubectl("get pods -o jsonpath={.items[0].metadata.name}");
-        assertThat(connections.end(Duration.ofSeconds(10)))
-            .filteredOn(outcome -> outcome.greeting().pod().equals(pod))
-            .isNotEmpty()
-            .noneMatch(Outcome::broken);
-      }
     }
   }
 

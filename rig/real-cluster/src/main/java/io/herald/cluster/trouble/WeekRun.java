@@ -56,8 +56,7 @@ final class WeekRun implements Run {
                     .withNetwork(network)));
     try {
       var api = opened.add(ClusterApi.open(Optional.of(cluster.controlPlane().kubeconfig())));
-      // Without kube-proxy, the node rules are installed but preserve no connection.
-      week = new Week(cluster, api, nodes, nodeRules && network.hasKubeProxy());
+      week = new Week(cluster, api, nodes, nodeRules);
       RealTroubledCluster.install(cluster, nodeRules ? "overlays/node-rules" : "base", image);
     } catch (RuntimeException e) {
       opened.closeAfter(e);
