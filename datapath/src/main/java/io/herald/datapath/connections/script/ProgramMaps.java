@@ -81,9 +81,9 @@ public final class ProgramMaps {
 
   public static ByteBuffer peerKey(int interfaceIndex, IpFamily family, MacAddress mac) {
     return key(PEERS)
-        .putInt(0, interfaceIndex)
-        .put(4, mac.toBytes())
-        .putShort(10, (short) (family == IpFamily.IPV4 ? IPV4 : IPV6));
+        .put(0, mac.toBytes())
+        .putShort(6, (short) (family == IpFamily.IPV4 ? IPV4 : IPV6))
+        .putInt(8, interfaceIndex);
   }
 
   /** Returns the value of {@link #LEASE} with a new end. The limit on floods keeps its state. */

@@ -9,6 +9,7 @@ import static io.herald.datapath.kernel.script.BpfAssembler.Condition.NOT_EQUAL;
 import static io.herald.datapath.kernel.script.BpfAssembler.Operation.ADD;
 import static io.herald.datapath.kernel.script.BpfAssembler.Operation.AND;
 import static io.herald.datapath.kernel.script.BpfAssembler.Operation.MULTIPLY;
+import static io.herald.datapath.kernel.script.BpfAssembler.Operation.SHIFT_LEFT;
 import static io.herald.datapath.kernel.script.BpfAssembler.Operation.SUBTRACT;
 import static io.herald.datapath.kernel.script.BpfAssembler.Register.R0;
 import static io.herald.datapath.kernel.script.BpfAssembler.Register.R1;
@@ -27,7 +28,6 @@ import io.herald.datapath.kernel.host.ProbeSource;
 import io.herald.datapath.kernel.script.BpfAssembler;
 import io.herald.datapath.kernel.script.BpfAssembler.Helper;
 import io.herald.datapath.kernel.script.BpfAssembler.Register;
-import io.herald.datapath.kernel.script.BpfAssembler.Width;
 import io.herald.datapath.kernel.script.BpfMapType;
 import io.herald.model.net.IpFamily;
 import java.nio.ByteBuffer;
@@ -169,10 +169,10 @@ public final class RingProgram {
         .jumpIf(R1, NOT_EQUAL, TCP, "next")
         .load(R1, U32, STACK, IPV4_HEADER + 12)
         .load(R2, U32, STACK, IPV4_HEADER + 16)
-        .store(U64, STACK, SOURCE, R1)
-        .store(U64, STACK, SOURCE + 8, 0)
-        .store(U64, STACK, DESTINATION, R2)
-        .store(U64, STACK, DESTINATION + 8, 0);
+        .putOnStack(SOURCE, R1)
+        .putOnStack(SOURCE + 8, 0)
+        .putOnStack(DESTINATION, R2)
+        .putOnStack(DESTINATION + 8, 0);
     selectProbe(IpFamily.IPV4);
 
     code.label("ipv6");
@@ -198,9 +198,9 @@ public final class RingProgram {
   /** Selects packets for a layer 2 address that were sent to this node, or to its virtual MAC. */
   private void findAddress() {
     code.label("address");
-    copy(U64, STACK, DESTINATION, KEY);
-    copy(U64, STACK, DESTINATION + 8, KEY + 8);
-    copy(U32, PACKET, SKB_INTERFACE, KEY + 16);
+    code.load(R1, U64, STACK, DESTINATION).putOnStack(KEY, R1);
+    code.load(R1, U64, STACK, DESTINATION + 8).putOnStack(KEY + 8, R1);
+    code.load(R1, U32, PACKET, SKB_INTERFACE).putOnStack(KEY + 16, R1);
     onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.ADDRESSES, KEY);
     code.jumpIf(R0, EQUAL, 0, "next")
         .set(ADDRESS, R0)
@@ -220,15 +220,16 @@ public final class RingProgram {
     code.label("connection")
         .load(R1, U32, STACK, TCP_HEADER + 4)
         .fromNetworkOrder(R1)
-        .store(U32, STACK, ENTRY + SEQUENCE, R1)
         .load(R2, U32, STACK, TCP_HEADER + 8)
         .fromNetworkOrder(R2)
-        .store(U32, STACK, ENTRY + ACKNOWLEDGED, R2)
+        .compute(R2, SHIFT_LEFT, Integer.SIZE)
+        .compute(R2, ADD, R1)
+        .putOnStack(ENTRY, R2)
         .load(R3, U8, STACK, FLAGS)
         .compute(R3, AND, SYN | ACK)
         .jumpIf(R3, NOT_EQUAL, SYN, "open")
         .compute(R1, ADD, 1)
-        .store(U32, STACK, ENTRY + SEQUENCE, R1);
+        .putOnStack(ENTRY, R1);
     put(ProgramMaps.RECENT, OPENING);
     code.jump("next");
 
@@ -238,11 +239,11 @@ public final class RingProgram {
     follow("recent");
     code.load(R1, U8, STACK, FLAGS).jumpIf(R1, HAS_ANY_BIT, FIN | RST, "close").jump("next");
 
-    code.label("recent").store(U32, STACK, FOUND_STATE, 0);
+    code.label("recent").putOnStack(FOUND_STATE, 0);
     onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.RECENT, SOURCE);
     code.jumpIf(R0, EQUAL, 0, "unknown")
         .load(R1, U32, R0, STATE)
-        .store(U32, STACK, FOUND_STATE, R1)
+        .putOnStack(FOUND_STATE, R1)
         .jumpIf(R1, EQUAL, CLOSED, "closed")
         .jumpIf(R1, NOT_EQUAL, OPENING, "unknown")
         .load(R1, U32, R0, SEQUENCE)
@@ -265,10 +266,7 @@ public final class RingProgram {
     requireNear(SEQUENCE, otherwise);
     code.load(R1, U8, STACK, FLAGS).compute(R1, AND, ACK).jumpIf(R1, EQUAL, 0, done);
     requireNear(ACKNOWLEDGED, otherwise);
-    for (int field : new int[] {SEQUENCE, ACKNOWLEDGED}) {
-      code.load(R1, U32, STACK, ENTRY + field).store(U32, R0, field, R1);
-    }
-    code.label(done);
+    code.load(R1, U64, STACK, ENTRY).store(R0, SEQUENCE, R1).label(done);
   }
 
   private void requireNear(int field, String otherwise) {
@@ -288,7 +286,7 @@ public final class RingProgram {
     code.jumpIf(R0, EQUAL, 0, "start")
         .jumpIf(TTL, ABOVE, SearchRules.MAX_RING_START, "start")
         .jumpIf(TTL, ABOVE, SearchRules.WIDE_END, "continue")
-        .load(R1, U32, STACK, FOUND_STATE)
+        .load(R1, U64, STACK, FOUND_STATE)
         .jumpIf(R1, EQUAL, SEARCHING, "end")
         .jumpIf(TTL, AT_MOST, LAST_TTL, "drop");
 
@@ -314,9 +312,7 @@ public final class RingProgram {
     put(ProgramMaps.RECENT, SEARCHING);
 
     code.label("onward");
-    for (int offset = 0; offset < 2 * MAC_BYTES; offset += Integer.BYTES) {
-      copy(U32, ADDRESS, ProgramMaps.NEXT_MAC + offset, MACS + offset);
-    }
+    write(0, ADDRESS, ProgramMaps.NEXT_MAC, 2 * MAC_BYTES);
     code.jump("send");
   }
 
@@ -340,12 +336,12 @@ public final class RingProgram {
         .set(R4, BURST.toNanos())
         .compute(R4, ADD, R2)
         .jumpIf(R3, ABOVE, R4, "flood")
-        .store(U64, LEASE, ProgramMaps.BUDGET_FULL_AT, R3)
+        .store(LEASE, ProgramMaps.BUDGET_FULL_AT, R3)
         .jump("learn");
     code.label("flood")
         .set(R4, FLOODED_FOR.toNanos())
         .compute(R4, ADD, R2)
-        .store(U64, ADDRESS, ProgramMaps.FLOODED_UNTIL, R4)
+        .store(ADDRESS, ProgramMaps.FLOODED_UNTIL, R4)
         .jump("next");
   }
 
@@ -373,7 +369,7 @@ public final class RingProgram {
     code.jumpIf(R0, EQUAL, 0, "drop")
         .jumpIf(TTL, ABOVE, ProbeRules.RING_LAST_TTL, "return")
         .load(R1, U64, STACK, NOW)
-        .store(U64, R0, 0, R1)
+        .store(R0, 0, R1)
         .jump("drop");
     code.label("return").set(R1, TTL);
     lowerTtl(ProbeRules.RING_STEP);
@@ -382,21 +378,18 @@ public final class RingProgram {
   /** Sends the packet out of the interface on which it has arrived. */
   private void send() {
     code.label("back");
-    for (int at = MACS; at < MACS + MAC_BYTES; at += Short.BYTES) {
-      code.load(R2, U16, STACK, at);
-      copy(U16, STACK, at + MAC_BYTES, at);
-      code.store(U16, STACK, at + MAC_BYTES, R2);
-    }
+    read(0, MACS, 2 * MAC_BYTES);
+    write(0, STACK, MACS + MAC_BYTES, MAC_BYTES);
+    write(MAC_BYTES, STACK, MACS, MAC_BYTES);
     code.label("send");
-    write(0, MACS, 2 * MAC_BYTES);
     code.load(R1, U32, PACKET, SKB_PROTOCOL).jumpIf(R1, EQUAL, ProgramMaps.IPV4, "checksum");
-    write(ETHERNET_BYTES + 7, NEW_TTL, 1);
+    write(ETHERNET_BYTES + 7, STACK, NEW_TTL, 1);
     code.jump("redirect").label("checksum");
-    write(ETHERNET_BYTES + 8, NEW_TTL, 1);
+    write(ETHERNET_BYTES + 8, STACK, NEW_TTL, 1);
     code.set(R1, PACKET)
         .set(R2, ETHERNET_BYTES + 10)
         .set(R3, TTL)
-        .load(R4, U8, STACK, NEW_TTL)
+        .load(R4, U64, STACK, NEW_TTL)
         .set(R5, Short.BYTES)
         .call(Helper.L3_CSUM_REPLACE);
     code.label("redirect")
@@ -408,39 +401,33 @@ public final class RingProgram {
 
   /** Reads the clock, and leaves the packet alone if the lease has ended more than a time ago. */
   private void findLease(Duration tolerance) {
-    code.store(U32, STACK, KEY, 0);
+    code.putOnStack(KEY, 0);
     onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.LEASE, KEY);
     code.jumpIf(R0, EQUAL, 0, "next")
         .set(LEASE, R0)
         .call(Helper.KTIME_GET_NS)
-        .store(U64, STACK, NOW, R0)
+        .putOnStack(NOW, R0)
         .load(R1, U64, LEASE, ProgramMaps.EXPIRES_AT)
         .set(R2, tolerance.toNanos())
         .compute(R1, ADD, R2)
         .jumpIf(R0, ABOVE, R1, "next");
   }
 
-  /**
-   * Reads the frame's MAC addresses, and sets R0 to its sender's entry among the peers, or to 0.
-   */
+  /** Sets R0 to the entry of the frame's sender among the peers, or to 0. */
   private void findPeer() {
-    read(0, MACS, 2 * MAC_BYTES);
-    copy(U32, PACKET, SKB_INTERFACE, KEY);
-    for (int offset = 0; offset < MAC_BYTES; offset += Short.BYTES) {
-      copy(U16, STACK, MACS + MAC_BYTES + offset, KEY + 4 + offset);
-    }
-    code.load(R1, U32, PACKET, SKB_PROTOCOL).store(U16, STACK, KEY + 10, R1);
+    read(MAC_BYTES, KEY, ETHERNET_BYTES - MAC_BYTES);
+    code.load(R1, U32, PACKET, SKB_INTERFACE).putOnStack(KEY + 8, R1);
     onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.PEERS, KEY);
   }
 
   /** Notes the TTL with which the packet will leave, which is R1 less some hops. */
   private void lowerTtl(int hops) {
-    code.compute(R1, SUBTRACT, hops).store(U8, STACK, NEW_TTL, R1);
+    code.compute(R1, SUBTRACT, hops).putOnStack(NEW_TTL, R1);
   }
 
   /** Writes the entry of the packet's connection. */
   private void put(BpfMapType map, int state) {
-    code.store(U32, STACK, ENTRY + STATE, state).pointTo(R3, ENTRY).set(R4, 0);
+    code.putOnStack(ENTRY + STATE, state).pointTo(R3, ENTRY).set(R4, 0);
     onMap(Helper.MAP_UPDATE_ELEM, map, SOURCE);
   }
 
@@ -448,19 +435,23 @@ public final class RingProgram {
     code.setToMap(R1, maps.applyAsInt(map)).pointTo(R2, key).call(helper);
   }
 
-  /** Copies a value to the stack, through R1. */
-  private void copy(Width width, Register base, int from, int to) {
-    code.load(R1, width, base, from).store(width, STACK, to, R1);
-  }
-
   /** Copies bytes of the frame to the stack, and leaves a frame alone that is too short. */
   private void read(int offset, int to, int length) {
+    // Without the capability PERFMON, some verifiers do not count a helper's write as initializing.
+    for (int slot = to & -Long.BYTES; slot < to + length; slot += Long.BYTES) {
+      code.putOnStack(slot, 0);
+    }
     code.set(R1, PACKET).set(R2, offset).pointTo(R3, to).set(R4, length);
     code.call(Helper.SKB_LOAD_BYTES).jumpIf(R0, NOT_EQUAL, 0, "next");
   }
 
-  private void write(int offset, int from, int length) {
-    code.set(R1, PACKET).set(R2, offset).pointTo(R3, from).set(R4, length).set(R5, 0);
+  private void write(int offset, Register base, int from, int length) {
+    code.set(R1, PACKET)
+        .set(R2, offset)
+        .set(R3, base)
+        .compute(R3, ADD, from)
+        .set(R4, length)
+        .set(R5, 0);
     code.call(Helper.SKB_STORE_BYTES).jumpIf(R0, NOT_EQUAL, 0, "drop");
   }
 }

@@ -56,6 +56,7 @@ public final class BpfAssembler {
     SUBTRACT(0x17),
     MULTIPLY(0x27),
     AND(0x57),
+    SHIFT_LEFT(0x67),
     SET(0xb7);
 
     private final int code;
@@ -162,12 +163,20 @@ public final class BpfAssembler {
     return add(LOAD | width.code, target, base, offset, 0);
   }
 
-  public BpfAssembler store(Width width, Register base, int offset, Register source) {
-    return add(STORE | width.code, base, source, offset, 0);
+  /**
+   * Stores 64 bits. There is no narrower store, because the verifier of some kernels refuses one on
+   * the stack unless the process has the capability PERFMON.
+   */
+  public BpfAssembler store(Register base, int offset, Register source) {
+    return add(STORE | Width.U64.code, base, source, offset, 0);
   }
 
-  public BpfAssembler store(Width width, Register base, int offset, int constant) {
-    return add(STORE_CONSTANT | width.code, base, Register.R0, offset, constant);
+  public BpfAssembler putOnStack(int offset, Register source) {
+    return store(Register.STACK, offset, source);
+  }
+
+  public BpfAssembler putOnStack(int offset, int constant) {
+    return add(STORE_CONSTANT | Width.U64.code, Register.STACK, Register.R0, offset, constant);
   }
 
   public BpfAssembler jump(String label) {
