@@ -125,11 +125,14 @@ final class ModuleRules {
   /** The lab is test infrastructure, so it may use any library. */
   private static final String LAB = "io.herald.lab..";
 
+  /** {@code SchemaCheck} opens no connection, but takes its schemas from the library's classes. */
   @ArchTest
   static final ArchRule kubernetesClient_onlyWhereConnectionsAreOpened =
       noClasses()
           .that()
           .resideOutsideOfPackages("io.herald.kubernetes..", "io.herald.commands.access", LAB)
+          .and()
+          .haveNameNotMatching("io.herald.commands.documents.SchemaCheck.*")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.kubernetes..", "okhttp3", "okhttp3.internal..");
