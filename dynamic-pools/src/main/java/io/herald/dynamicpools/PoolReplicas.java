@@ -35,7 +35,7 @@ public final class PoolReplicas {
    */
   public static final String PREFIX = "pools-";
 
-  static final ReplicatedReports<PoolDemand> DEMAND =
+  public static final ReplicatedReports<PoolDemand> DEMAND =
       new ReplicatedReports<>(
           new ReplicatedTable(PREFIX + "demand-"),
           Codec.json(PoolReplicas::writeDemand, PoolReplicas::readDemand));

@@ -128,7 +128,7 @@ class NativeMetadataTest {
     var bindings = ConfigFactory.defaultReference().getObject("akka.actor.serialization-bindings");
 
     assertThat(bindings.keySet())
-        .contains("scala.Int", "io.herald.model.plan.Plan")
+        .contains("scala.Int", "io.herald.actors.protocol.ProbeRequest")
         .allMatch(name -> registered.has(name.equals("[B") ? "byte[]" : name));
   }
 

@@ -4,6 +4,7 @@ import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
+import com.google.protobuf.ByteString;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
@@ -22,14 +23,13 @@ import io.herald.actors.serialization.proto.HandOk;
 import io.herald.actors.serialization.proto.ProbeAddress;
 import io.herald.actors.serialization.proto.Withdrawn;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Plan;
-import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The Akka serializer for all of Herald's messages between speakers. Thread-safe. */
@@ -37,7 +37,7 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
 
   /**
    * The ID by which Akka finds this serializer for an incoming message. It must never change,
-   * because speakers of earlier releases send it with their messages.
+   * because the speakers of every release send it with their messages.
    */
   private static final int IDENTIFIER = 7946;
 
@@ -59,12 +59,14 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
   private final ExtendedActorSystem system;
   private final List<Kind<?>> kinds =
       List.of(
-          // Speakers do not send a Plan or a SpeakerReport as an object, but must be able to read
-          // both. The replicated data of a cluster that was upgraded from the first release still
-          // contains such objects, and one unreadable value makes Akka drop the whole message that
-          // carries it.
-          new Kind<>("P1", Plan.class, ReplicatedCodecs.PLAN),
-          new Kind<>("S1", SpeakerReport.class, ReplicatedCodecs.SPEAKER),
+          new Kind<>(
+              "P1",
+              RetiredValue.Plan.class,
+              opaque(RetiredValue.Plan::bytes, RetiredValue.Plan::new)),
+          new Kind<>(
+              "S1",
+              RetiredValue.Report.class,
+              opaque(RetiredValue.Report::bytes, RetiredValue.Report::new)),
           new Kind<>("H1", AnnouncerCommand.HandOverRequest.class, handOverRequest()),
           new Kind<>("K1", AnnouncerCommand.HandOverDone.class, handOverDone()),
           new Kind<>("A1", AllocatorCommand.Announced.class, announced()),
@@ -134,6 +136,12 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
    */
   private static <T> Codec<T> only(T message) {
     return new Codec<>(unused -> NOTHING, unused -> message);
+  }
+
+  private static <T> Codec<T> opaque(Function<T, ByteString> unwrap, Function<ByteString, T> wrap) {
+    return new Codec<>(
+        value -> unwrap.apply(value).toByteArray(),
+        bytes -> wrap.apply(ByteString.copyFrom(bytes)));
   }
 
   private Codec<AnnouncerCommand.HandOverRequest> handOverRequest() {

@@ -21,7 +21,6 @@ import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.MultipartPlan;
-import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CarrierLoss;
 import io.herald.model.report.CheckReport;
@@ -48,25 +47,6 @@ final class ProtoMapping {
       List.of(Connections.TCP, Connections.SCTP, Connections.NONE);
 
   private ProtoMapping() {}
-
-  static io.herald.actors.serialization.proto.Plan toProto(Plan plan) {
-    return io.herald.actors.serialization.proto.Plan.newBuilder()
-        .setTerm(plan.version().term())
-        .setSequence(plan.version().sequence())
-        .addAllAssignments(plan.assignments().values().stream().map(ProtoMapping::toProto).toList())
-        .addAllPools(plan.pools().stream().map(ProtoMapping::toProto).toList())
-        .addAllProbeTargets(plan.probeTargets().stream().map(CheckMapping::toProto).toList())
-        .build();
-  }
-
-  static Plan fromProto(io.herald.actors.serialization.proto.Plan plan) {
-    return Plan.of(
-            new PlanVersion(plan.getTerm(), plan.getSequence()),
-            plan.getAssignmentsList().stream().map(ProtoMapping::fromProto).toList(),
-            plan.getPoolsList().stream().map(ProtoMapping::fromProto).toList())
-        .withProbeTargets(
-            plan.getProbeTargetsList().stream().map(CheckMapping::fromProto).toList());
-  }
 
   static PlanHead toProto(MultipartPlan.Head head) {
     PlanHead.Builder builder =

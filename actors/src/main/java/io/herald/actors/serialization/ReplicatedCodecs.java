@@ -12,7 +12,6 @@ import io.herald.actors.serialization.proto.SpreadPart;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.plan.MultipartPlan;
-import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.Neighbors;
 import io.herald.model.routing.RoutedAddress;
@@ -26,13 +25,6 @@ import io.herald.model.table.Table;
  * drop every gossip message that contains a type that it does not know.
  */
 public final class ReplicatedCodecs {
-
-  /** The codec for a whole plan as a single value, which is how the first release replicated it. */
-  static final Codec<Plan> PLAN =
-      Codec.packed(
-          ProtoMapping::toProto,
-          io.herald.actors.serialization.proto.Plan.parser(),
-          ProtoMapping::fromProto);
 
   public static final Codec<MultipartPlan.Head> PLAN_HEAD =
       Codec.packed(ProtoMapping::toProto, PlanHead.parser(), ProtoMapping::fromProto);

@@ -32,7 +32,7 @@ class ReleasedLeaseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
+  @ValueSource(strings = {"77ebad7", "60071ebb", "97b6f8d2", "91a824d9", "d007cff0"})
   void lease_isRead(String release) throws IOException {
     LeaseRecord lease = stored(release);
 
@@ -44,7 +44,7 @@ class ReleasedLeaseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
+  @ValueSource(strings = {"77ebad7", "60071ebb", "97b6f8d2", "91a824d9", "d007cff0"})
   void nextAllocator_continuesTheTerms_andWritesTheSameNote(String release, @TempDir Path folder)
       throws Exception {
     LeaseRecord lease = stored(release);
