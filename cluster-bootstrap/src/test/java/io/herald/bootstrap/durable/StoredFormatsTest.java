@@ -154,7 +154,7 @@ class StoredFormatsTest {
       assertServedAddresses(format);
     }
     if (format >= 6) {
-      assertDynamicPools();
+      assertDynamicPools(format);
       assertObjects(format, ReleasedFiles.read(release, "objects.properties"));
     }
   }
@@ -373,7 +373,7 @@ class StoredFormatsTest {
     assertThat(served.sampledPorts()).isEqualTo(since(10, format, 443));
   }
 
-  private void assertDynamicPools() throws IOException {
+  private void assertDynamicPools(int format) throws IOException {
     Cidr subnet = Cidr.parse("192.168.1.0/24");
     var pool =
         new DhcpPool(
@@ -384,7 +384,7 @@ class StoredFormatsTest {
             List.of(LEASE));
     assertThat(read("pools-demand-all", PoolReplicas.DEMAND.reports()))
         .isEqualTo(new PoolDemand(List.of(pool), List.of("bond0")));
-    var prefix = new ObservedPrefix(Cidr.parse("2001:db8:1::/64"), ROUTER, 5, true, true);
+    var prefix = new ObservedPrefix(Cidr.parse("2001:db8:1::/64"), ROUTER, 5, true, format >= 7);
     assertThat(read("pools-report-n1", PoolReplicas.REPORTS.reports()))
         .isEqualTo(
             new PoolReport(
