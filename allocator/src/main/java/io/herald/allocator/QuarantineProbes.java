@@ -15,8 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * Asks speakers to probe quarantined addresses with ARP or NDP, to find out whether the other host
- * still uses them. Only speakers that have registered for such requests are asked, which those of
- * earlier releases have not.
+ * still uses them. Only speakers that have registered for such requests are asked.
  */
 final class QuarantineProbes {
 

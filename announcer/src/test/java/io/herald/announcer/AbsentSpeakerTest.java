@@ -84,7 +84,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
         .record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
 
-    // Node b may run an older release, or may not have watched the node.
+    // Node b may not have watched the node.
     speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.SILENT, 0));
     awaitAnswerers("b");
 

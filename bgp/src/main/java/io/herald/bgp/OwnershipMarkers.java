@@ -18,8 +18,7 @@ final class OwnershipMarkers {
 
   /**
    * The prefix of the ownership markers of {@code bgpextras} lines for bfdd. It differs from {@link
-   * #EXTRA} for the sake of downgrades: earlier releases know only that prefix, and simply delete
-   * other markers as unused route maps.
+   * #EXTRA} so that a marker shows to which daemon its line belongs.
    */
   private static final String EXTRA_BFD = "route-map " + FrrNames.HERALD + "-bfd-extra-";
 

@@ -15,7 +15,7 @@ public interface DeadNodeCommand {
    * alive.
    *
    * @param kubelet whether the node counts as alive only if its kubelet responds, and not just its
-   *     kernel. Older releases ignore this flag, and so vote that such a node is alive
+   *     kernel
    */
   record Examine(String node, boolean kubelet, ActorRef<DeadNodeCommand> replyTo)
       implements DeadNodeCommand {}
@@ -44,7 +44,7 @@ public interface DeadNodeCommand {
   /**
    * Tells the other speakers all nodes that the speaker on the node {@code by} has declared dead,
    * so that their nftables rules send no connections to the pods on those nodes. The sender repeats
-   * this message periodically. It is not sent to speakers of release 0.1.0, which cannot read it.
+   * this message periodically. It is sent only to speakers that run the node rules.
    */
   record DeclaredDead(String by, Set<String> nodes) implements DeadNodeCommand {}
 

@@ -18,7 +18,7 @@ public record ProbeRequest(
 
   /**
    * The receptionist key under which speakers register the actor that handles a {@link
-   * ProbeRequest}. Speakers of earlier releases cannot read that message, and do not register. The
+   * ProbeRequest}. The
    * key contains the full name of this class, so the class must not be moved or renamed.
    */
   public static final ServiceKey<ProbeRequest> PROBERS =

@@ -20,7 +20,7 @@ import java.util.Set;
  * <p>The address is probed with ARP or NDP in <em>rounds</em>, each from up to three interfaces of
  * nodes. The host counts as gone when an interface that has received its answers before gets none
  * in two rounds in a row. Silence on any other interface means nothing, because that interface may
- * be on another network segment. A speaker that is cut off, late or of an earlier release reports
+ * be on another network segment. A speaker that is cut off or late reports
  * nothing, and the quarantine then lasts its full time. Not thread-safe.
  */
 final class QuarantinedAddress {
@@ -130,7 +130,7 @@ final class QuarantinedAddress {
   /**
    * Starts a round of probes, and returns up to three to send. Interfaces that have received the
    * other host's answers come first. Others on the same network fill the remaining places, so that
-   * they can continue if the first speaker stops or is of a release that cannot probe.
+   * they can continue if the first speaker stops.
    */
   List<Quarantine.Probe> startRound(long number, Collection<SpeakerReport> probers, long now) {
     silentBefore = isInRound(now) ? silent : Set.of();

@@ -255,7 +255,7 @@ class ServiceConditionsTest {
     assertThat(due(ALL_WELL, 2)).isEmpty();
   }
 
-  /** The previous release left Services in this state. */
+  /** Stored Services can be in this state. */
   @Test
   void adoptedWithOneConditionOfTwo_getsTheOther() {
     see(assigned(condition("Allocated", true, "IPAllocated")));

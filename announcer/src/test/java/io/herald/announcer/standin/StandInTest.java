@@ -260,7 +260,7 @@ class StandInTest {
     }
   }
 
-  /** A speaker of an earlier release answers the test's request like any client's. */
+  /** The other stand-in answers the test's request like any client's. */
   @Test
   void otherStandInSendsNoControlReply_testCanPassButNotFail() {
     others = List.of(link("eth0", 2, SPEAKER, "192.0.2.11/24"));

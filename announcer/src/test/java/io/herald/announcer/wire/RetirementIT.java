@@ -62,7 +62,7 @@ class RetirementIT {
     await().untilAsserted(() -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_A));
   }
 
-  /** The successor runs a release without this feature, or the client cannot reach it. */
+  /** The successor does not answer, or the client cannot reach it. */
   @ParameterizedTest
   @ValueSource(strings = {V4, V6})
   void successorDoesNotAnswer_theOwnerDoes(String address) {

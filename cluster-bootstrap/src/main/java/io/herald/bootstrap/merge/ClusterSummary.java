@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param identity identifies the cluster; empty unless the speaker is a full member. It is derived
  *     from the oldest member's ID, so members may briefly disagree when that one leaves
  * @param members the sorted IDs of all full members
- * @param joining the IDs of the members that are still joining; older releases omit them
+ * @param joining the IDs of the members that are still joining
  */
 public record ClusterSummary(Optional<UUID> identity, Set<String> members, Set<String> joining) {
   public static final ClusterSummary NONE = new ClusterSummary(Optional.empty(), Set.of());

@@ -61,7 +61,7 @@ public final class MergeRule {
      * This speaker joins the other cluster after an extra delay. Some speakers have moved from that
      * cluster to this one, but it still lists them as members, and without them it would be the
      * smaller cluster. The delay gives it time to remove them, which reverses the result. This
-     * speaker does not wait indefinitely, because older releases never remove such members.
+     * speaker does not wait indefinitely, because the other cluster may fail to remove them.
      */
     REJOIN_LATER
   }

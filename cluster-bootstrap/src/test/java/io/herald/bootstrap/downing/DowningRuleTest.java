@@ -93,8 +93,7 @@ class DowningRuleTest {
 
   /**
    * Three of six full members are lost, including the oldest, and no allocator is active. The three
-   * others and a newcomer each get their turn, in case the older ones are stuck or run a release
-   * that never decides here.
+   * others and a newcomer each get their turn, in case the older ones are stuck.
    */
   @ParameterizedTest(name = "speaker {0} removes at {1}")
   @CsvSource({"3, 21", "4, 26", "5, 31"})

@@ -190,7 +190,7 @@ class StoredFormatsTest {
                     Set.of("n1", "n2"),
                     format >= 10
                         ? ProbeTarget.Role.WITNESS
-                        : new ProbeTarget(ADDRESS, 443, Set.of()).role())));
+                        : ProbeTarget.Role.EXAMINED)));
 
     Assignment assignment = plan.assignment(ADDRESS).orElseThrow();
     assertThat(assignment.services())

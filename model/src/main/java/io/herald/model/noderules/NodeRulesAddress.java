@@ -21,8 +21,7 @@ import java.util.Set;
  * @param gateway the router to which replies from the address are sent; empty if they follow the
  *     node's routing table
  * @param otherPods the pods that {@code ports} does not list. The Optional is empty if the entry
- *     may lack some pods, because there are too many, or because the allocator runs release 0.6.0
- *     or earlier
+ *     may lack some pods, because there are too many
  * @param probed whether the address's pods may be probed, which any of its Services can forbid
  * @param sampledPorts the TCP ports at which a node reports clients that get no answer. They belong
  *     to the Services that have a ready pod and that the forwarding check can probe
@@ -77,8 +76,7 @@ public record NodeRulesAddress(
   }
 
   /**
-   * The pods that the ports do not list. Release 0.7.0 knows only the unready pods of Services with
-   * {@code externalTrafficPolicy: Cluster}.
+   * The pods that the ports do not list.
    *
    * @param ready the ready pods, such as those of a Service with policy {@code Local}
    * @param terminating those of the other two sets that are terminating

@@ -49,8 +49,7 @@ public record CheckReport(
    */
   public enum Result {
     /**
-     * The forwarding check is turned off on the speaker, or the speaker runs an earlier release
-     * that does not report a result.
+     * The forwarding check is turned off on the speaker.
      */
     NOT_RUN,
     /** The forwarding check has started, but its first probes have no result yet. */
@@ -80,8 +79,7 @@ public record CheckReport(
     DOWN,
 
     /**
-     * The node runs no kube-proxy, because Cilium replaces it. Earlier releases of Herald also
-     * report this state for Calico's eBPF data plane.
+     * The node runs no kube-proxy, because Cilium replaces it.
      */
     ABSENT;
 

@@ -41,8 +41,7 @@ public enum ServiceAnnotation {
   ALLOCATED_FROM("metallb.io/ip-allocated-from-pool"),
   /**
    * Records the addresses that the Service has or last had; see {@link LastAddresses}. The prefix
-   * is not {@code herald.io}, because earlier releases report unknown names with that prefix as
-   * mistakes.
+   * is not {@code herald.io}, which is for the annotations that users write.
    */
   LAST_ADDRESSES("allocator.herald.io/last-addresses");
 

@@ -95,8 +95,7 @@ public record ReportEntry(
   }
 
   /**
-   * Returns the result of the forwarding check and the state of kube-proxy. Speakers of earlier
-   * releases report neither, which gives {@code NOT_RUN} and {@code UNKNOWN}.
+   * Returns the result of the forwarding check and the state of kube-proxy. Absent values give {@code NOT_RUN} and {@code UNKNOWN}.
    */
   public CheckReport checks() {
     return new CheckReport(

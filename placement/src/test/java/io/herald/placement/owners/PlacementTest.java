@@ -614,7 +614,7 @@ class PlacementTest {
     Site site =
         Site.with().node("a", Map.of(), wifi, cable).service(service("s"), VIP).place().node("b");
     long epoch = site.assignment(VIP).epoch();
-    assertThat(site.links(VIP, "a")).as("a speaker of an earlier release").isEqualTo("wlan0");
+    assertThat(site.links(VIP, "a")).as("no interface is reported as bypassed").isEqualTo("wlan0");
 
     site.speaker(
             "a", wifi.bypassedIn(Set.of(IpFamily.IPV4)), cable.bypassedIn(Set.of(IpFamily.IPV6)))

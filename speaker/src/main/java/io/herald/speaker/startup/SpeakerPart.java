@@ -24,7 +24,7 @@ record SpeakerPart(Kind kind, Optional<String> name) {
     NODE_RULES("the node rules"),
     RULE_FEATURES("a feature of the node rules"),
     /**
-     * The rules that are loaded only in a failure. Speakers up to release 0.6.0 do not test them.
+     * The rules that are loaded only in a failure. 
      */
     FAILOVER_RULES("the node rules for a failover"),
     ALLOCATOR("the allocator"),

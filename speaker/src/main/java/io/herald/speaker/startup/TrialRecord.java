@@ -47,7 +47,7 @@ public record TrialRecord(
   /**
    * What the previous speaker process on this node has left in the replicated data.
    *
-   * @param trial its record, which speakers of earlier releases do not write
+   * @param trial its record, if it has written one
    * @param reported the few parts that its reports show
    */
   record Predecessor(Optional<TrialRecord> trial, Parts reported) {

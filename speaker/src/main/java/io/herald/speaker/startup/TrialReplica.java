@@ -79,7 +79,7 @@ public final class TrialReplica {
 
   /**
    * Combines the replicated values of this node. A record counts only if the process of the last
-   * report wrote it, because a speaker of an earlier release may have run since.
+   * report wrote it, because a speaker that wrote no record may have run since.
    */
   static Predecessor predecessor(
       long ownProcess,

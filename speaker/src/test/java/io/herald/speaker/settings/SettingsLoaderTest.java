@@ -147,7 +147,7 @@ class SettingsLoaderTest {
             e -> assertThat(e.problems()).anyMatch(problem -> problem.contains(message)));
   }
 
-  /** Each duration may be set on its own, as in earlier releases. */
+  /** Each duration may be set on its own. */
   @ParameterizedTest
   @CsvSource({
     "HERALD_ALLOCATOR_LEASE_DURATION, 60s, 60s, 40s, 2s",
@@ -171,7 +171,7 @@ class SettingsLoaderTest {
         .containsExactly(duration, renewDeadline, retryPeriod);
   }
 
-  /** Each combination worked with the defaults of the first release. */
+  /** Each combination is valid, so the defaults of the other settings must adapt to it. */
   @ParameterizedTest
   @CsvSource({
     "4500ms, 3500ms, 4s",

@@ -34,7 +34,7 @@ class TrialRecordTest {
 
   /**
    * Each earlier speaker has a revision, a state of its rules, and the end of its run. It has
-   * passed its trial, has not, or ran an earlier release that leaves only its reports.
+   * passed its trial, has not, or has left only its reports.
    */
   @ParameterizedTest
   @CsvSource({
