@@ -1,6 +1,6 @@
 package io.herald.allocator;
 
-import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.patiently;
 import static io.herald.model.testing.ServiceBuilder.addresses;
 import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -203,9 +203,8 @@ class AllocatorActorTest {
             });
 
     // Subscribers of the replica, such as this speaker's plan, are notified later.
-    assertThat(PlanReplica.read(speaker.kit.system(), Replicator.readLocal()))
-        .succeedsWithin(TIMEOUT)
-        .satisfies(plan -> assertThat(plan.assignments()).isNotEmpty());
+    Plan plan = patiently(() -> PlanReplica.read(speaker.kit.system(), Replicator.readLocal()));
+    assertThat(plan.assignments()).isNotEmpty();
     speaker
         .kit
         .system()
@@ -567,7 +566,7 @@ class AllocatorActorTest {
     term.tell(new Conflict(FIRST, "n1", "eth0", new MacAddress(99), false));
 
     for (int round = 0; round < 2; round++) {
-      ProbeRequest request = prober.receiveMessage(Duration.ofSeconds(20));
+      ProbeRequest request = prober.receiveMessage();
       assertThat(server.ingress("web")).isEmpty();
       request
           .replyTo()

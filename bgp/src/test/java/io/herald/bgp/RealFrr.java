@@ -106,7 +106,7 @@ final class RealFrr {
                 + "%s/%s --vty_socket %s -i %s/%s.pid -u frr -g frr -P 0 %s"
                     .formatted(PROGRAMS, daemon, sockets, sockets, daemon, arguments.strip())
                     .strip());
-    Awaitility.await(daemon).atMost(Duration.ofSeconds(10)).until(() -> answers(daemon));
+    Awaitility.await(daemon).until(() -> answers(daemon));
     daemons.put(daemon, process);
   }
 

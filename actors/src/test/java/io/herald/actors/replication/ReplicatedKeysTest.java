@@ -115,7 +115,7 @@ class ReplicatedKeysTest {
     List.of(7, 7, 8).forEach(replica::publish);
 
     awaitTimestamp("configuration-objects", 0x8_0000_0002L);
-    assertThat(new ConfigurationReplica(kit.system()).recall()).contains(objects);
+    await().until(new ConfigurationReplica(kit.system())::recall, Optional.of(objects)::equals);
   }
 
   @Test

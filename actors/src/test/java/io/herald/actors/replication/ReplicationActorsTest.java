@@ -1,6 +1,6 @@
 package io.herald.actors.replication;
 
-import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.patiently;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -134,11 +133,13 @@ class ReplicationActorsTest {
   }
 
   /** Returns how often this speaker's report was written, which the register's timestamp counts. */
-  private long writes() throws Exception {
-    return ReplicatedTable.read(
-            kit.system(), ReplicatedReports.SPEAKERS.table().key("own"), Replicator.readLocal())
-        .toCompletableFuture()
-        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+  private long writes() {
+    return patiently(
+            () ->
+                ReplicatedTable.read(
+                    kit.system(),
+                    ReplicatedReports.SPEAKERS.table().key("own"),
+                    Replicator.readLocal()))
         .map(LWWRegister::timestamp)
         .orElseThrow();
   }

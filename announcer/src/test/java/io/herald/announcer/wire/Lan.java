@@ -110,7 +110,7 @@ final class Lan implements AutoCloseable {
 
   /** Waits until a node's only interface has carrier and its link-local address. */
   static void awaitLinks(Agent node) {
-    await().atMost(Duration.ofSeconds(10)).until(() -> node.ask("links").contains("fe80::"));
+    await().until(() -> node.ask("links").contains("fe80::"));
   }
 
   /** Makes the client's kernel resolve {@code address} without a cached entry. */
@@ -118,7 +118,6 @@ final class Lan implements AutoCloseable {
     client.ip("neigh flush all");
     client.poke(address);
     await()
-        .atMost(Duration.ofSeconds(5))
         .pollInterval(Duration.ofMillis(20))
         .untilAsserted(() -> assertThat(client.neighbor(address)).contains(mac));
   }

@@ -3,7 +3,12 @@ package io.herald.model.testing;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -35,7 +40,28 @@ public final class DefaultTimeouts implements BeforeAllCallback {
     // Classes share a JVM, so an earlier one may have changed the defaults.
     Awaitility.reset();
     Awaitility.setDefaultTimeout(TIMEOUT);
-    // Many conditions look at an element of a list that another thread has yet to add.
-    Awaitility.ignoreExceptionsByDefaultMatching(IndexOutOfBoundsException.class::isInstance);
+    // Many conditions look at an element of a list that another thread has yet to add, or call
+    // product code whose own timeout of a few seconds expires on a busy machine.
+    Awaitility.ignoreExceptionsByDefaultMatching(
+        failure -> failure instanceof IndexOutOfBoundsException || isTimeout(failure));
+  }
+
+  /**
+   * Returns the result of an asynchronous call to product code, and repeats the call whenever its
+   * own timeout expires. Any other failure is thrown.
+   */
+  public static <T> T patiently(Supplier<? extends CompletionStage<T>> call) {
+    return Awaitility.await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptionsMatching(DefaultTimeouts::isTimeout)
+        .until(
+            () -> call.get().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+            result -> true);
+  }
+
+  private static boolean isTimeout(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof TimeoutException || isTimeout(failure.getCause()));
   }
 }

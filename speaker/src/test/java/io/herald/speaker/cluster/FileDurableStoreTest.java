@@ -1,6 +1,7 @@
 package io.herald.speaker.cluster;
 
 import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,10 +66,7 @@ class FileDurableStoreTest {
 
     try (var speaker = start("kubernetes")) {
       awaitReady(speaker);
-      assertThat(
-              PlanReplica.read(system(speaker), Replicator.readLocal())
-                  .toCompletableFuture()
-                  .join())
+      assertThat(patiently(() -> PlanReplica.read(system(speaker), Replicator.readLocal())))
           .isEqualTo(PLAN);
       assertThat(value(system(speaker), MeshSecret.KEY)).isEqualTo(secret);
     }
