@@ -133,6 +133,8 @@ class CiliumIT {
 
     @Override
     void installAndServe() {
+      // A node that has just booted starts no pod until its agent has compiled its programs.
+      cluster.nodes().forEach(cilium::awaitHealthy);
       super.installAndServe();
       workload.awaitRings();
     }
@@ -274,7 +276,7 @@ class CiliumIT {
     }
 
     @Test
-    @Order(8)
+    @Order(4)
     void programIsRemovedAndInstalled_underOpenConnections_noneBreaks() throws IOException {
       installAndServe();
       try (var learned = open()) {
