@@ -13,7 +13,12 @@ import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.LongRunning;
 import io.herald.model.testing.Prerequisites;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -286,12 +291,23 @@ class CiliumIT {
         assertThat(learned.end()).noneMatch(Outcome::broken);
       }
       assertTakeoversWait("without the program", List.of(1500));
+      var echo = new InetSocketAddress(ADDRESS, Target.ECHO_PORT);
       try (var busy = open();
-          var idle = HeldConnections.open(cluster.clientHost(), CLUSTER_ADDRESS, Target.WEB_PORT)) {
+          var idle =
+              cluster
+                  .clientHost()
+                  .namespace()
+                  .call(() -> new Socket(echo.getAddress(), echo.getPort()))) {
+        idle.setSoTimeout((int) RESET_LIMIT.toMillis());
+        var replies =
+            new BufferedReader(
+                new InputStreamReader(idle.getInputStream(), StandardCharsets.US_ASCII));
+        assertThat(replies.readLine()).contains(a.name());
         terminal.succeed("bin/install --node-rules");
         workload.awaitRings();
         assertThat(cluster.nodes()).allMatch(this::hasProgram);
-        assertThat(idle.cut()).isZero();
+        idle.getOutputStream().write('?');
+        assertThat(replies.read()).as("the echo on a connection that was idle").isEqualTo('?');
         moveAllTo(b);
         assertThat(busy.end()).noneMatch(Outcome::broken);
       }

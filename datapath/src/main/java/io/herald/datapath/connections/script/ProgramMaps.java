@@ -26,16 +26,15 @@ public final class ProgramMaps {
   /** A single entry with the end of the program's lease, and the state of the limit on floods. */
   public static final BpfMapType LEASE = new BpfMapType("lease", 4, 16, 1, false);
 
-  /** The established connections of this node, each with its last sequence numbers. */
-  static final BpfMapType OPEN = new BpfMapType("open", 36, 12, 1 << 17, true);
-
-  /**
-   * The connections that are being opened, closed or searched for. They have a map of their own, so
-   * that neither a flood of SYNs nor many short connections displace an established one.
-   */
-  static final BpfMapType RECENT = new BpfMapType("recent", 36, 12, 1 << 15, true);
-
-  public static final List<BpfMapType> ALL = List.of(ADDRESSES, PEERS, LEASE, OPEN, RECENT);
+  public static final List<BpfMapType> ALL =
+      List.of(
+          ADDRESSES,
+          PEERS,
+          LEASE,
+          open(IpFamily.IPV4),
+          open(IpFamily.IPV6),
+          recent(IpFamily.IPV4),
+          recent(IpFamily.IPV6));
 
   // The offsets in a value of ADDRESSES. The first two MAC addresses form an Ethernet header.
   static final int NEXT_MAC = 0;
@@ -48,11 +47,32 @@ public final class ProgramMaps {
   static final int EXPIRES_AT = 0;
   static final int BUDGET_FULL_AT = 8;
 
-  // The EtherTypes, as a little-endian machine reads them from a frame.
-  static final int IPV4 = 0x0008;
-  static final int IPV6 = 0xdd86;
-
   private ProgramMaps() {}
+
+  /** Returns the map of this node's established connections, with their last sequence numbers. */
+  static BpfMapType open(IpFamily family) {
+    return connections("open", family, 1 << 17);
+  }
+
+  /**
+   * Returns the map of the connections that are being opened, closed or searched for. They have
+   * their own, so that neither a flood of SYNs nor many short connections displace an open one.
+   */
+  static BpfMapType recent(IpFamily family) {
+    return connections("recent", family, 1 << 15);
+  }
+
+  /** IPv6 gets a quarter of the capacity, because a map takes its memory even if it is unused. */
+  private static BpfMapType connections(String name, IpFamily family, int capacity) {
+    return family == IpFamily.IPV4
+        ? new BpfMapType(name + "4", 12, 12, capacity, true)
+        : new BpfMapType(name + "6", 36, 12, capacity / 4, true);
+  }
+
+  /** Returns an EtherType as a little-endian machine reads it from a frame. */
+  static int etherType(IpFamily family) {
+    return family == IpFamily.IPV4 ? 0x0008 : 0xdd86;
+  }
 
   public static ByteBuffer addressKey(Device device, IpAddress address) {
     return key(ADDRESSES).put(0, address.toBytes()).putInt(16, device.index());
@@ -82,7 +102,7 @@ public final class ProgramMaps {
   public static ByteBuffer peerKey(int interfaceIndex, IpFamily family, MacAddress mac) {
     return key(PEERS)
         .put(0, mac.toBytes())
-        .putShort(6, (short) (family == IpFamily.IPV4 ? IPV4 : IPV6))
+        .putShort(6, (short) etherType(family))
         .putInt(8, interfaceIndex);
   }
 

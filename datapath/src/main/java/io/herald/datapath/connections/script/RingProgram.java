@@ -9,7 +9,6 @@ import static io.herald.datapath.kernel.script.BpfAssembler.Condition.NOT_EQUAL;
 import static io.herald.datapath.kernel.script.BpfAssembler.Operation.ADD;
 import static io.herald.datapath.kernel.script.BpfAssembler.Operation.AND;
 import static io.herald.datapath.kernel.script.BpfAssembler.Operation.MULTIPLY;
-import static io.herald.datapath.kernel.script.BpfAssembler.Operation.SHIFT_LEFT;
 import static io.herald.datapath.kernel.script.BpfAssembler.Operation.SUBTRACT;
 import static io.herald.datapath.kernel.script.BpfAssembler.Register.R0;
 import static io.herald.datapath.kernel.script.BpfAssembler.Register.R1;
@@ -26,6 +25,7 @@ import static io.herald.datapath.kernel.script.BpfAssembler.Width.U8;
 import io.herald.datapath.connections.routing.Ring;
 import io.herald.datapath.kernel.host.ProbeSource;
 import io.herald.datapath.kernel.script.BpfAssembler;
+import io.herald.datapath.kernel.script.BpfAssembler.Condition;
 import io.herald.datapath.kernel.script.BpfAssembler.Helper;
 import io.herald.datapath.kernel.script.BpfAssembler.Register;
 import io.herald.datapath.kernel.script.BpfMapType;
@@ -33,7 +33,6 @@ import io.herald.model.net.IpFamily;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.function.ToIntFunction;
 
 /**
@@ -46,6 +45,9 @@ import java.util.function.ToIntFunction;
  * the connection is older than the program or has been evicted. The node at which a search begins
  * therefore marks the connection, and only a node with such a mark ends a search. It then learns
  * the connection, and leaves the packet to its data plane, as if the program were not there.
+ *
+ * <p>Each IP family has its own copy of the code. A packet of a known connection writes nothing to
+ * the stack, because the kernel adds a slow speculation barrier to such a write.
  */
 public final class RingProgram {
   // The results of a tcx program.
@@ -58,6 +60,8 @@ public final class RingProgram {
   private static final int SKB_PROTOCOL = 16;
   private static final int SKB_HAS_VLAN = 20;
   private static final int SKB_INTERFACE = 40;
+  private static final int SKB_DATA = 76;
+  private static final int SKB_DATA_END = 80;
   private static final int PACKET_HOST = 0;
   private static final int PACKET_OTHERHOST = 3;
 
@@ -71,27 +75,24 @@ public final class RingProgram {
 
   // The registers that keep their values across calls.
   private static final Register PACKET = Register.R6;
-  private static final Register TTL = Register.R7;
+  private static final Register FRAME = Register.R7;
   private static final Register ADDRESS = Register.R8;
   private static final Register LEASE = Register.R9;
 
-  // The places on the stack. The headers are laid out as in an IPv6 packet, so that the addresses
-  // and the ports form the key of a connection.
-  private static final int IPV6_HEADER = -96;
-  private static final int SOURCE = IPV6_HEADER + 8;
-  private static final int DESTINATION = SOURCE + 16;
-  private static final int TCP_HEADER = DESTINATION + 16;
-  private static final int IPV4_HEADER = TCP_HEADER - 20;
-  private static final int FLAGS = TCP_HEADER + 13;
-  private static final int HEADERS_END = TCP_HEADER + 16;
-  private static final int KEY = -120;
-  private static final int ENTRY = -136;
-  private static final int MACS = -152;
+  /**
+   * Takes the place of {@link #LEASE} once the packet is sent, which invalidates {@link #FRAME}.
+   */
+  private static final Register OLD_TTL = Register.R9;
+
+  // The places on the stack.
+  private static final int KEY = -80;
+  private static final int ENTRY = -56;
+  private static final int MACS = -40;
   private static final int NOW = -24;
   private static final int FOUND_STATE = -16;
   private static final int NEW_TTL = -8;
 
-  // The offsets in the entry of a connection, and the states of one in ProgramMaps.RECENT.
+  // The offsets in the entry of a connection, and the states of a recent one.
   private static final int SEQUENCE = 0;
   private static final int ACKNOWLEDGED = 4;
   private static final int STATE = 8;
@@ -122,11 +123,28 @@ public final class RingProgram {
   private static final Duration BURST = Duration.ofSeconds(10);
   private static final Duration FLOODED_FOR = Duration.ofSeconds(5);
 
-  private final BpfAssembler code = new BpfAssembler();
+  private final BpfAssembler code;
   private final ToIntFunction<BpfMapType> maps;
+  private final IpFamily family;
+  private final boolean ipv4;
 
-  private RingProgram(ToIntFunction<BpfMapType> maps) {
+  // The offsets in a frame. The addresses and the ports that follow them are a connection's key.
+  private final int ttl;
+  private final int source;
+  private final int destination;
+  private final int tcp;
+  private final int flags;
+
+  private RingProgram(BpfAssembler code, ToIntFunction<BpfMapType> maps, IpFamily family) {
+    this.code = code;
     this.maps = maps;
+    this.family = family;
+    ipv4 = family == IpFamily.IPV4;
+    ttl = ETHERNET_BYTES + (ipv4 ? 8 : 7);
+    source = ETHERNET_BYTES + (ipv4 ? 12 : 8);
+    destination = source + family.bits() / Byte.SIZE;
+    tcp = destination + family.bits() / Byte.SIZE;
+    flags = tcp + 13;
   }
 
   /**
@@ -135,121 +153,115 @@ public final class RingProgram {
    * @param maps returns the file descriptor of each of the {@link ProgramMaps}
    */
   public static byte[] encode(ToIntFunction<BpfMapType> maps) {
-    RingProgram program = new RingProgram(maps);
-    program.readHeaders();
-    program.findAddress();
-    program.findConnection();
-    program.search();
-    program.limitFloods();
-    program.recordConnection();
-    program.returnProbe();
-    program.send();
-    program.code.label("drop").set(R0, TCX_DROP).exit();
-    program.code.label("next").set(R0, TCX_NEXT).exit();
-    return program.code.encode();
+    BpfAssembler code = new BpfAssembler().set(PACKET, R1);
+    for (IpFamily family : IpFamily.values()) {
+      RingProgram program = new RingProgram(code, maps, family);
+      program.selectTcp();
+      program.findOpenConnection();
+      program.findAddress();
+      program.findRecentConnection();
+      program.search();
+      program.limitFloods();
+      program.recordConnection();
+      program.returnProbe();
+      program.send();
+      code.label("drop").set(R0, TCX_DROP).exit();
+      code.label("next").set(R0, TCX_NEXT).exit();
+      code.label("other family").resolveLabels();
+    }
+    return code.set(R0, TCX_NEXT).exit().encode();
   }
 
   /** Selects TCP packets without a VLAN tag, IP options, extension headers or fragmentation. */
-  private void readHeaders() {
-    code.set(PACKET, R1)
+  private void selectTcp() {
+    code.load(R1, U32, PACKET, SKB_PROTOCOL)
+        .jumpIf(R1, NOT_EQUAL, ProgramMaps.etherType(family), "other family")
         .load(R1, U32, PACKET, SKB_HAS_VLAN)
-        .jumpIf(R1, NOT_EQUAL, 0, "next")
-        .load(R1, U32, PACKET, SKB_PROTOCOL)
-        .jumpIf(R1, EQUAL, ProgramMaps.IPV6, "ipv6")
-        .jumpIf(R1, NOT_EQUAL, ProgramMaps.IPV4, "next");
-    read(ETHERNET_BYTES, IPV4_HEADER, HEADERS_END - IPV4_HEADER);
-    int versionAndLength = 0x45;
-    int fragmentBits = 0xff3f;
-    code.load(R1, U8, STACK, IPV4_HEADER)
-        .jumpIf(R1, NOT_EQUAL, versionAndLength, "next")
-        .load(R1, U16, STACK, IPV4_HEADER + 6)
-        .jumpIf(R1, HAS_ANY_BIT, fragmentBits, "next")
-        .load(TTL, U8, STACK, IPV4_HEADER + 8)
-        .load(R1, U8, STACK, IPV4_HEADER + 9)
-        .jumpIf(R1, NOT_EQUAL, TCP, "next")
-        .load(R1, U32, STACK, IPV4_HEADER + 12)
-        .load(R2, U32, STACK, IPV4_HEADER + 16)
-        .putOnStack(SOURCE, R1)
-        .putOnStack(SOURCE + 8, 0)
-        .putOnStack(DESTINATION, R2)
-        .putOnStack(DESTINATION + 8, 0);
-    selectProbe(IpFamily.IPV4);
-
-    code.label("ipv6");
-    read(ETHERNET_BYTES, IPV6_HEADER, HEADERS_END - IPV6_HEADER);
-    code.load(R1, U8, STACK, IPV6_HEADER + 6)
-        .jumpIf(R1, NOT_EQUAL, TCP, "next")
-        .load(TTL, U8, STACK, IPV6_HEADER + 7);
-    selectProbe(IpFamily.IPV6);
-  }
-
-  private void selectProbe(IpFamily family) {
+        .jumpIf(R1, NOT_EQUAL, 0, "next");
+    // A driver may leave the headers outside the part of the packet that a program can read.
+    findHeaders(AT_MOST, "headers");
+    code.set(R1, PACKET).set(R2, flags + 1).call(Helper.SKB_PULL_DATA);
+    findHeaders(ABOVE, "next");
+    code.label("headers")
+        .load(R1, U8, FRAME, ETHERNET_BYTES + (ipv4 ? 9 : 6))
+        .jumpIf(R1, NOT_EQUAL, TCP, "next");
+    if (ipv4) {
+      int versionAndLength = 0x45;
+      int fragmentBits = 0xff3f;
+      code.load(R1, U8, FRAME, ETHERNET_BYTES)
+          .jumpIf(R1, NOT_EQUAL, versionAndLength, "next")
+          .load(R1, U16, FRAME, ETHERNET_BYTES + 6)
+          .jumpIf(R1, HAS_ANY_BIT, fragmentBits, "next");
+    }
     ByteBuffer prober =
-        ByteBuffer.wrap(Arrays.copyOf(ProbeSource.of(family).toBytes(), 16))
-            .order(ByteOrder.LITTLE_ENDIAN);
-    for (int offset = 0; offset < prober.capacity(); offset += Long.BYTES) {
-      code.load(R1, U64, STACK, SOURCE + offset)
-          .set(R2, prober.getLong(offset))
-          .jumpIf(R1, NOT_EQUAL, R2, "address");
+        ByteBuffer.wrap(ProbeSource.of(family).toBytes()).order(ByteOrder.LITTLE_ENDIAN);
+    for (int offset = 0; offset < prober.capacity(); offset += Short.BYTES) {
+      code.load(R1, U16, FRAME, source + offset)
+          .jumpIf(R1, NOT_EQUAL, prober.getChar(offset), "open");
     }
     code.jump("probe");
   }
 
+  /** Points to the frame, and compares the end of its headers with that of its readable part. */
+  private void findHeaders(Condition condition, String label) {
+    code.load(FRAME, U32, PACKET, SKB_DATA)
+        .load(R2, U32, PACKET, SKB_DATA_END)
+        .set(R1, FRAME)
+        .compute(R1, ADD, flags + 1)
+        .jumpIf(R1, condition, R2, label);
+  }
+
+  /** Lets the packets of an established connection in. */
+  private void findOpenConnection() {
+    code.label("open");
+    jumpIfFlag(SYN, "address");
+    onConnection(Helper.MAP_LOOKUP_ELEM, ProgramMaps.open(family));
+    code.jumpIf(R0, EQUAL, 0, "address");
+    follow("address");
+    jumpIfFlag(FIN | RST, "close");
+    code.jump("next");
+  }
+
   /** Selects packets for a layer 2 address that were sent to this node, or to its virtual MAC. */
   private void findAddress() {
-    code.label("address");
-    code.load(R1, U64, STACK, DESTINATION).putOnStack(KEY, R1);
-    code.load(R1, U64, STACK, DESTINATION + 8).putOnStack(KEY + 8, R1);
+    code.label("address").load(R1, ipv4 ? U32 : U64, FRAME, destination).putOnStack(KEY, R1);
+    if (ipv4) {
+      code.putOnStack(KEY + 8, 0);
+    } else {
+      code.load(R1, U64, FRAME, destination + 8).putOnStack(KEY + 8, R1);
+    }
     code.load(R1, U32, PACKET, SKB_INTERFACE).putOnStack(KEY + 16, R1);
-    onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.ADDRESSES, KEY);
+    find(ProgramMaps.ADDRESSES);
     code.jumpIf(R0, EQUAL, 0, "next")
         .set(ADDRESS, R0)
         .load(R1, U32, PACKET, SKB_TYPE)
-        .jumpIf(R1, EQUAL, PACKET_HOST, "connection")
+        .jumpIf(R1, EQUAL, PACKET_HOST, "recent")
         .jumpIf(R1, NOT_EQUAL, PACKET_OTHERHOST, "next");
-    read(0, MACS, MAC_BYTES);
     for (int offset = 0; offset < MAC_BYTES; offset += Short.BYTES) {
-      code.load(R1, U16, STACK, MACS + offset)
+      code.load(R1, U16, FRAME, offset)
           .load(R2, U16, ADDRESS, ProgramMaps.VIRTUAL_MAC + offset)
           .jumpIf(R1, NOT_EQUAL, R2, "next");
     }
   }
 
-  /** Lets a SYN and the packets of known connections in. The others go on to {@link #search}. */
-  private void findConnection() {
-    code.label("connection")
-        .load(R1, U32, STACK, TCP_HEADER + 4)
-        .fromNetworkOrder(R1)
-        .load(R2, U32, STACK, TCP_HEADER + 8)
-        .fromNetworkOrder(R2)
-        .compute(R2, SHIFT_LEFT, Integer.SIZE)
-        .compute(R2, ADD, R1)
-        .putOnStack(ENTRY, R2)
-        .load(R3, U8, STACK, FLAGS)
-        .compute(R3, AND, SYN | ACK)
-        .jumpIf(R3, NOT_EQUAL, SYN, "open")
-        .compute(R1, ADD, 1)
-        .putOnStack(ENTRY, R1);
-    put(ProgramMaps.RECENT, OPENING);
+  /** Lets a SYN in, and the packets of a connection that is being opened or closed. */
+  private void findRecentConnection() {
+    code.label("recent")
+        .load(R1, U8, FRAME, flags)
+        .compute(R1, AND, SYN | ACK)
+        .jumpIf(R1, NOT_EQUAL, SYN, "no SYN");
+    put(ProgramMaps.recent(family), OPENING);
     code.jump("next");
 
-    code.label("open");
-    onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.OPEN, SOURCE);
-    code.jumpIf(R0, EQUAL, 0, "recent");
-    follow("recent");
-    code.load(R1, U8, STACK, FLAGS).jumpIf(R1, HAS_ANY_BIT, FIN | RST, "close").jump("next");
-
-    code.label("recent").putOnStack(FOUND_STATE, 0);
-    onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.RECENT, SOURCE);
+    code.label("no SYN").putOnStack(FOUND_STATE, 0);
+    onConnection(Helper.MAP_LOOKUP_ELEM, ProgramMaps.recent(family));
     code.jumpIf(R0, EQUAL, 0, "unknown")
         .load(R1, U32, R0, STATE)
         .putOnStack(FOUND_STATE, R1)
         .jumpIf(R1, EQUAL, CLOSED, "closed")
-        .jumpIf(R1, NOT_EQUAL, OPENING, "unknown")
-        .load(R1, U32, R0, SEQUENCE)
-        .load(R2, U32, STACK, ENTRY + SEQUENCE)
-        .jumpIf(R1, EQUAL, R2, "learn")
-        .jump("unknown");
+        .jumpIf(R1, NOT_EQUAL, OPENING, "unknown");
+    requireWithin(SEQUENCE, 1, 1, "unknown");
+    code.jump("learn");
 
     // A client that has closed its half of a connection can still download for hours.
     code.label("closed");
@@ -263,18 +275,24 @@ public final class RingProgram {
    */
   private void follow(String otherwise) {
     String done = "followed, not " + otherwise;
-    requireNear(SEQUENCE, otherwise);
-    code.load(R1, U8, STACK, FLAGS).compute(R1, AND, ACK).jumpIf(R1, EQUAL, 0, done);
-    requireNear(ACKNOWLEDGED, otherwise);
-    code.load(R1, U64, STACK, ENTRY).store(R0, SEQUENCE, R1).label(done);
+    requireWithin(SEQUENCE, -WINDOW, 2 * WINDOW, otherwise);
+    code.load(R1, U8, FRAME, flags).compute(R1, AND, ACK).jumpIf(R1, EQUAL, 0, done);
+    requireWithin(ACKNOWLEDGED, -WINDOW, 2 * WINDOW, otherwise);
+    code.load(R1, U64, FRAME, tcp + 4).store(R0, SEQUENCE, R1).label(done);
   }
 
-  private void requireNear(int field, String otherwise) {
-    code.load(R1, U32, STACK, ENTRY + field)
+  /**
+   * Jumps to a label unless one of the packet's sequence numbers, less that in the entry at R0, is
+   * within a range. The size of the range must be a power of two.
+   */
+  private void requireWithin(int field, int lowest, int size, String otherwise) {
+    code.load(R1, U32, FRAME, tcp + 4 + field)
+        .fromNetworkOrder(R1)
         .load(R2, U32, R0, field)
+        .fromNetworkOrder(R2)
         .compute(R1, SUBTRACT, R2)
-        .compute(R1, ADD, WINDOW)
-        .set(R2, (1L << Integer.SIZE) - 2L * WINDOW)
+        .compute(R1, SUBTRACT, lowest)
+        .set(R2, (1L << Integer.SIZE) - size)
         .jumpIf(R1, HAS_ANY_BIT, R2, otherwise);
   }
 
@@ -283,15 +301,16 @@ public final class RingProgram {
     code.label("unknown");
     findLease(FAREWELL);
     findPeer();
-    code.jumpIf(R0, EQUAL, 0, "start")
-        .jumpIf(TTL, ABOVE, SearchRules.MAX_RING_START, "start")
-        .jumpIf(TTL, ABOVE, SearchRules.WIDE_END, "continue")
+    code.load(R5, U8, FRAME, ttl)
+        .jumpIf(R0, EQUAL, 0, "start")
+        .jumpIf(R5, ABOVE, SearchRules.MAX_RING_START, "start")
+        .jumpIf(R5, ABOVE, SearchRules.WIDE_END, "continue")
         .load(R1, U64, STACK, FOUND_STATE)
         .jumpIf(R1, EQUAL, SEARCHING, "end")
-        .jumpIf(TTL, AT_MOST, LAST_TTL, "drop");
+        .jumpIf(R5, AT_MOST, LAST_TTL, "drop");
 
     // A node that has verified no other node yet sends the packet back.
-    code.label("continue").set(R1, TTL);
+    code.label("continue").set(R1, R5);
     lowerTtl(1);
     code.load(R1, U8, ADDRESS, ProgramMaps.START_TTL).jumpIf(R1, EQUAL, 0, "back").jump("onward");
 
@@ -304,14 +323,14 @@ public final class RingProgram {
         .load(R2, U64, ADDRESS, ProgramMaps.SEARCH_FROM)
         .jumpIf(R1, BELOW, R2, "end")
         .load(R1, U8, ADDRESS, ProgramMaps.START_TTL)
-        .jumpIf(R1, AT_MOST, TTL, "limited")
-        .set(R1, TTL)
+        .jumpIf(R1, AT_MOST, R5, "limited")
+        .set(R1, R5)
         .label("limited")
         .jumpIf(R1, AT_MOST, SearchRules.WIDE_END, "end");
     lowerTtl(1);
-    put(ProgramMaps.RECENT, SEARCHING);
+    put(ProgramMaps.recent(family), SEARCHING);
 
-    code.label("onward");
+    code.label("onward").load(OLD_TTL, U8, FRAME, ttl);
     write(0, ADDRESS, ProgramMaps.NEXT_MAC, 2 * MAC_BYTES);
     code.jump("send");
   }
@@ -346,14 +365,15 @@ public final class RingProgram {
   }
 
   private void recordConnection() {
-    code.label("learn").load(R1, U8, STACK, FLAGS).jumpIf(R1, HAS_ANY_BIT, FIN | RST, "close");
-    put(ProgramMaps.OPEN, 0);
-    onMap(Helper.MAP_DELETE_ELEM, ProgramMaps.RECENT, SOURCE);
+    code.label("learn");
+    jumpIfFlag(FIN | RST, "close");
+    put(ProgramMaps.open(family), 0);
+    onConnection(Helper.MAP_DELETE_ELEM, ProgramMaps.recent(family));
     code.jump("next");
 
     code.label("close");
-    put(ProgramMaps.RECENT, CLOSED);
-    onMap(Helper.MAP_DELETE_ELEM, ProgramMaps.OPEN, SOURCE);
+    put(ProgramMaps.recent(family), CLOSED);
+    onConnection(Helper.MAP_DELETE_ELEM, ProgramMaps.open(family));
     code.jump("next");
   }
 
@@ -362,47 +382,46 @@ public final class RingProgram {
     code.label("probe")
         .load(R1, U32, PACKET, SKB_TYPE)
         .jumpIf(R1, NOT_EQUAL, PACKET_HOST, "next")
-        .jumpIf(TTL, BELOW, ProbeRules.RING_LAST_TTL, "next")
-        .jumpIf(TTL, HAS_ANY_BIT, ProbeRules.RING_STEP - 1, "next");
+        .load(R5, U8, FRAME, ttl)
+        .jumpIf(R5, BELOW, ProbeRules.RING_LAST_TTL, "next")
+        .jumpIf(R5, HAS_ANY_BIT, ProbeRules.RING_STEP - 1, "next");
     findLease(Duration.ZERO);
     findPeer();
     code.jumpIf(R0, EQUAL, 0, "drop")
-        .jumpIf(TTL, ABOVE, ProbeRules.RING_LAST_TTL, "return")
+        .load(R5, U8, FRAME, ttl)
+        .jumpIf(R5, ABOVE, ProbeRules.RING_LAST_TTL, "return")
         .load(R1, U64, STACK, NOW)
         .store(R0, 0, R1)
         .jump("drop");
-    code.label("return").set(R1, TTL);
+    code.label("return").set(R1, R5);
     lowerTtl(ProbeRules.RING_STEP);
   }
 
   /** Sends the packet out of the interface on which it has arrived. */
   private void send() {
-    code.label("back");
-    read(0, MACS, 2 * MAC_BYTES);
+    code.label("back").load(OLD_TTL, U8, FRAME, ttl);
+    for (int offset = 0; offset < 2 * MAC_BYTES; offset += Long.BYTES) {
+      code.load(R1, U64, FRAME, offset).putOnStack(MACS + offset, R1);
+    }
     write(0, STACK, MACS + MAC_BYTES, MAC_BYTES);
     write(MAC_BYTES, STACK, MACS, MAC_BYTES);
     code.label("send");
-    code.load(R1, U32, PACKET, SKB_PROTOCOL).jumpIf(R1, EQUAL, ProgramMaps.IPV4, "checksum");
-    write(ETHERNET_BYTES + 7, STACK, NEW_TTL, 1);
-    code.jump("redirect").label("checksum");
-    write(ETHERNET_BYTES + 8, STACK, NEW_TTL, 1);
-    code.set(R1, PACKET)
-        .set(R2, ETHERNET_BYTES + 10)
-        .set(R3, TTL)
-        .load(R4, U64, STACK, NEW_TTL)
-        .set(R5, Short.BYTES)
-        .call(Helper.L3_CSUM_REPLACE);
-    code.label("redirect")
-        .load(R1, U32, PACKET, SKB_INTERFACE)
-        .set(R2, 0)
-        .call(Helper.REDIRECT)
-        .exit();
+    write(ttl, STACK, NEW_TTL, 1);
+    if (ipv4) {
+      code.set(R1, PACKET)
+          .set(R2, ETHERNET_BYTES + 10)
+          .set(R3, OLD_TTL)
+          .load(R4, U64, STACK, NEW_TTL)
+          .set(R5, Short.BYTES)
+          .call(Helper.L3_CSUM_REPLACE);
+    }
+    code.load(R1, U32, PACKET, SKB_INTERFACE).set(R2, 0).call(Helper.REDIRECT).exit();
   }
 
   /** Reads the clock, and leaves the packet alone if the lease has ended more than a time ago. */
   private void findLease(Duration tolerance) {
     code.putOnStack(KEY, 0);
-    onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.LEASE, KEY);
+    find(ProgramMaps.LEASE);
     code.jumpIf(R0, EQUAL, 0, "next")
         .set(LEASE, R0)
         .call(Helper.KTIME_GET_NS)
@@ -415,9 +434,9 @@ public final class RingProgram {
 
   /** Sets R0 to the entry of the frame's sender among the peers, or to 0. */
   private void findPeer() {
-    read(MAC_BYTES, KEY, ETHERNET_BYTES - MAC_BYTES);
+    code.load(R1, U64, FRAME, MAC_BYTES).putOnStack(KEY, R1);
     code.load(R1, U32, PACKET, SKB_INTERFACE).putOnStack(KEY + 8, R1);
-    onMap(Helper.MAP_LOOKUP_ELEM, ProgramMaps.PEERS, KEY);
+    find(ProgramMaps.PEERS);
   }
 
   /** Notes the TTL with which the packet will leave, which is R1 less some hops. */
@@ -427,22 +446,22 @@ public final class RingProgram {
 
   /** Writes the entry of the packet's connection. */
   private void put(BpfMapType map, int state) {
+    code.load(R1, U64, FRAME, tcp + 4).putOnStack(ENTRY + SEQUENCE, R1);
     code.putOnStack(ENTRY + STATE, state).pointTo(R3, ENTRY).set(R4, 0);
-    onMap(Helper.MAP_UPDATE_ELEM, map, SOURCE);
+    onConnection(Helper.MAP_UPDATE_ELEM, map);
   }
 
-  private void onMap(Helper helper, BpfMapType map, int key) {
-    code.setToMap(R1, maps.applyAsInt(map)).pointTo(R2, key).call(helper);
+  private void onConnection(Helper helper, BpfMapType map) {
+    code.setToMap(R1, maps.applyAsInt(map)).set(R2, FRAME).compute(R2, ADD, source).call(helper);
   }
 
-  /** Copies bytes of the frame to the stack, and leaves a frame alone that is too short. */
-  private void read(int offset, int to, int length) {
-    // Without the capability PERFMON, some verifiers do not count a helper's write as initializing.
-    for (int slot = to & -Long.BYTES; slot < to + length; slot += Long.BYTES) {
-      code.putOnStack(slot, 0);
-    }
-    code.set(R1, PACKET).set(R2, offset).pointTo(R3, to).set(R4, length);
-    code.call(Helper.SKB_LOAD_BYTES).jumpIf(R0, NOT_EQUAL, 0, "next");
+  /** Sets R0 to the value of the key on the stack, or to 0. */
+  private void find(BpfMapType map) {
+    code.setToMap(R1, maps.applyAsInt(map)).pointTo(R2, KEY).call(Helper.MAP_LOOKUP_ELEM);
+  }
+
+  private void jumpIfFlag(int any, String label) {
+    code.load(R1, U8, FRAME, flags).jumpIf(R1, HAS_ANY_BIT, any, label);
   }
 
   private void write(int offset, Register base, int from, int length) {

@@ -56,7 +56,6 @@ public final class BpfAssembler {
     SUBTRACT(0x17),
     MULTIPLY(0x27),
     AND(0x57),
-    SHIFT_LEFT(0x67),
     SET(0xb7);
 
     private final int code;
@@ -91,7 +90,7 @@ public final class BpfAssembler {
     SKB_STORE_BYTES(9),
     L3_CSUM_REPLACE(10),
     REDIRECT(23),
-    SKB_LOAD_BYTES(26);
+    SKB_PULL_DATA(39);
 
     private final int number;
 
@@ -203,20 +202,31 @@ public final class BpfAssembler {
     return add(EXIT, Register.R0, Register.R0, 0, 0);
   }
 
+  /**
+   * Points all jumps so far to their labels. The code that follows can use the same names again.
+   */
+  public void resolveLabels() {
+    jumps.forEach(
+        (position, label) -> {
+          int offset = Objects.requireNonNull(labels.get(label), label) - position - 1;
+          Instruction jump = instructions.get(position);
+          instructions.set(
+              position,
+              new Instruction(jump.code(), jump.target(), jump.source(), offset, jump.constant()));
+        });
+    jumps.clear();
+    labels.clear();
+  }
+
   /** Returns the program in the form that the kernel loads. */
   public byte[] encode() {
+    resolveLabels();
     ByteBuffer out =
         ByteBuffer.allocate(Long.BYTES * instructions.size()).order(ByteOrder.LITTLE_ENDIAN);
-    for (int position = 0; position < instructions.size(); position++) {
-      Instruction next = instructions.get(position);
-      String label = jumps.get(position);
-      int offset =
-          label == null
-              ? next.offset()
-              : Objects.requireNonNull(labels.get(label), label) - position - 1;
+    for (Instruction next : instructions) {
       out.put((byte) next.code())
           .put((byte) (next.source().number() << 4 | next.target().number()))
-          .putShort((short) offset)
+          .putShort((short) next.offset())
           .putInt(next.constant());
     }
     return out.array();
