@@ -592,7 +592,6 @@ final class AllocatorActor {
             settings.loadBalancerClass(),
             settings.node(),
             quarantine.addresses(),
-            inputs.multiAddressGate(),
             Optional.of(settings.namespace())),
         System.nanoTime());
   }

@@ -1,10 +1,6 @@
 package io.herald.allocator;
 
-import akka.cluster.Member;
-import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import io.herald.actors.replication.Members;
-import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.routing.RoutingActor;
 import io.herald.dynamicpools.tracking.PoolReport;
@@ -215,19 +211,5 @@ final class AllocatorInputs {
     return speakers.values().stream()
         .flatMap(report -> report.links().stream())
         .anyMatch(link -> link.macs().anyMatch(mac::equals));
-  }
-
-  /**
-   * Returns whether a Service may have several addresses of one IP family. That depends on how many
-   * cluster members run a release that supports such Services.
-   */
-  MultiAddressGate multiAddressGate() {
-    List<Member> members =
-        Members.byAge(cluster.state()).stream()
-            .filter(member -> member.status().equals(MemberStatus.up()))
-            .toList();
-    return MultiAddressGate.forCluster(
-        members.size(),
-        members.stream().filter(member -> member.hasRole(MultiAddressGate.ROLE)).count());
   }
 }

@@ -6,8 +6,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
-import akka.cluster.typed.ClusterSingleton;
-import akka.cluster.typed.SingletonActor;
 import io.herald.actors.protocol.AllocatorCommand;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,7 +27,7 @@ public final class AllocatorRelay {
 
   /**
    * The receptionist key under which an {@link AllocatorActor} also registers while it does not
-   * hold the Lease. Allocators of earlier releases never register under this key.
+   * hold the Lease.
    */
   static final ServiceKey<AllocatorCommand> WITHOUT_LEASE =
       ServiceKey.create(AllocatorCommand.class, "allocator-without-lease");
@@ -57,11 +55,6 @@ public final class AllocatorRelay {
                 context.messageAdapter(
                     Receptionist.Listing.class,
                     listing -> new Listed(listing.getServiceInstances(ACTING)))));
-    // Start a Cluster Singleton that does nothing, for compatibility with version 0.0.2. A speaker
-    // of that version ran its allocator as a singleton of this name, and waits 5 s when it shuts
-    // down unless another speaker takes the singleton over.
-    ClusterSingleton.get(context.getSystem())
-        .init(SingletonActor.of(Behaviors.ignore(), "allocator"));
   }
 
   public static Behavior<AllocatorCommand> create() {

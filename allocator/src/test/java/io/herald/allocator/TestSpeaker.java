@@ -48,14 +48,10 @@ public final class TestSpeaker {
                 loglevel = WARNING
                 remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
                 cluster {
-                  app-version = "2.1.0"
-                  roles = [several-addresses]
                   jmx.enabled = off
                   gossip-interval = 100ms
                   leader-actions-interval = 100ms
                   distributed-data { gossip-interval = 100ms, notify-subscribers-interval = 20ms }
-                  singleton.hand-over-retry-interval = 200ms
-                  singleton-proxy.singleton-identification-interval = 200ms
                 }
                 coordinated-shutdown { exit-jvm = off, run-by-actor-system-terminate = off }
               }

@@ -70,12 +70,9 @@ public record SpeakerView(SpeakerPod pod, StateDocument document, String error, 
         .toList();
   }
 
-  /**
-   * Returns the problems that the speaker reports. For a speaker before version 0.4.0, which
-   * reports none, they are derived from its other state.
-   */
+  /** Returns the problems that the speaker reports. */
   public List<Problem> problems() {
-    return document.problems().orElseGet(() -> LegacyProblems.of(this));
+    return document.problems();
   }
 
   /**

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The responses of all speakers to a request for {@code /state}, sorted by node, with methods that
- * combine them into one view of the cluster. Speakers of earlier releases omit some fields.
+ * combine them into one view of the cluster.
  */
 public final class Speakers {
 

@@ -37,9 +37,6 @@ final class AdditionalAddresses {
 
   private static final String FIELD = "metadata.annotations." + ServiceAnnotation.ADDRESSES.key();
 
-  private static final String UPDATE_ADVICE =
-      "update the speakers that run an earlier release, and the Service will get its other addresses";
-
   /** A way to find the additional addresses that a Service has requested but does not have yet. */
   interface Search {
     /**
@@ -51,12 +48,10 @@ final class AdditionalAddresses {
     void add(ManagedService managed, List<IpAddress> held, String pool, Consumer<IpAddress> take);
   }
 
-  private final MultiAddressGate gate;
   private final AddressChooser chooser;
   private final EventRecorder events;
 
-  AdditionalAddresses(MultiAddressGate gate, AddressChooser chooser, EventRecorder events) {
-    this.gate = gate;
+  AdditionalAddresses(AddressChooser chooser, EventRecorder events) {
     this.chooser = chooser;
     this.events = events;
   }
@@ -114,10 +109,7 @@ final class AdditionalAddresses {
     return ordered;
   }
 
-  private int maxPerFamily(Service service, IpFamily family) {
-    if (gate == MultiAddressGate.REMOVE) {
-      return 1;
-    }
+  private static int maxPerFamily(Service service, IpFamily family) {
     // If an annotation is invalid, allow the maximum, so that a typo does not
     // cost the Service any address.
     if (Annotations.addresses(service).isPresent()) {
@@ -158,10 +150,6 @@ final class AdditionalAddresses {
       ManagedService managed, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = managed.service();
     for (IpAddress address : missingAddresses(managed, held)) {
-      if (gate != MultiAddressGate.ALLOW) {
-        warn(service, "", "Herald does not assign %s yet".formatted(address), UPDATE_ADVICE);
-        continue;
-      }
       Choice choice =
           chooser.choose(service, managed.request().only(address), IpStack.of(address.family()));
       if (choice instanceof Choice.None none) {
@@ -210,10 +198,7 @@ final class AdditionalAddresses {
       long present = count(held, family);
       long reserved = count(missingAddresses(managed, held), family);
       while (present + reserved < count.get()) {
-        Choice next =
-            gate == MultiAddressGate.ALLOW
-                ? chooser.chooseAdditional(service, managed.request(), family, pool)
-                : new Choice.Later();
+        Choice next = chooser.chooseAdditional(service, managed.request(), family, pool);
         if (next instanceof Choice.None none && none.waits()) {
           events.waiting(service, Unassigned.of(service, none));
           break;
@@ -242,9 +227,7 @@ final class AdditionalAddresses {
         service,
         FIELD,
         "asks for %d addresses, and the Service has %d of %s".formatted(count, present, family),
-        gate == MultiAddressGate.ALLOW
-            ? "add addresses to pool " + MetalLbFormat.quoted(pool) + ", or ask for fewer"
-            : UPDATE_ADVICE);
+        "add addresses to pool " + MetalLbFormat.quoted(pool) + ", or ask for fewer");
   }
 
   private void warn(Service service, String field, String what, String fix) {

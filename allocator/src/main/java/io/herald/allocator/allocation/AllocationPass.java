@@ -82,7 +82,7 @@ final class AllocationPass {
         new AddressChooser(pools, snapshot, table, previous.allocations(), settings.namespace());
     events = new EventRecorder(previous.publishedEvents(), settings.node());
     foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
-    additionalAddresses = new AdditionalAddresses(settings.gate(), chooser, events);
+    additionalAddresses = new AdditionalAddresses(chooser, events);
     dynamicPoolChanges = new DynamicPoolChanges(pools, previous, events);
     grace = new SharingGrace(previous, table, nanos);
   }

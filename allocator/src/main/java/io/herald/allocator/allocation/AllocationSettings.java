@@ -13,7 +13,6 @@ import java.util.Optional;
  * @param node the node that events name as their source
  * @param quarantined the addresses that nodes or other hosts on the network use. They are never
  *     allocated. A Service that has one loses it, unless the host is a node
- * @param gate whether a Service may have several addresses of one IP family
  * @param namespace the namespace from which Herald reads its pools, which messages name; empty if
  *     it is unknown
  * @param claims the addresses that Services have lost recently; see {@link ClaimBook}
@@ -22,7 +21,6 @@ public record AllocationSettings(
     Optional<String> loadBalancerClass,
     String node,
     Map<IpAddress, Occupant> quarantined,
-    MultiAddressGate gate,
     Optional<String> namespace,
     Map<ServiceKey, AddressClaim> claims) {
 
@@ -31,18 +29,17 @@ public record AllocationSettings(
       Optional<String> loadBalancerClass,
       String node,
       Map<IpAddress, Occupant> quarantined,
-      MultiAddressGate gate,
       Optional<String> namespace) {
-    this(loadBalancerClass, node, quarantined, gate, namespace, Map.of());
+    this(loadBalancerClass, node, quarantined, namespace, Map.of());
   }
 
-  /** Creates settings that allow a Service to have several addresses of one IP family. */
+  /** Creates settings without a namespace and claims. */
   public AllocationSettings(
       Optional<String> loadBalancerClass, String node, Map<IpAddress, Occupant> quarantined) {
-    this(loadBalancerClass, node, quarantined, MultiAddressGate.ALLOW, Optional.empty());
+    this(loadBalancerClass, node, quarantined, Optional.empty());
   }
 
   public AllocationSettings withClaims(Map<ServiceKey, AddressClaim> others) {
-    return new AllocationSettings(loadBalancerClass, node, quarantined, gate, namespace, others);
+    return new AllocationSettings(loadBalancerClass, node, quarantined, namespace, others);
   }
 }

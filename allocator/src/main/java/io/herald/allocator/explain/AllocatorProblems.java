@@ -483,7 +483,7 @@ public final class AllocatorProblems {
   }
 
   /** Returns a problem for each DHCP lease of a pool whose last renewal has failed. */
-  public static Stream<Problem> ofLeases(NetworkState state) {
+  private static Stream<Problem> ofLeases(NetworkState state) {
     return state.leases().stream()
         .filter(lease -> lease.address().isPresent() && !lease.attempt().problem().isEmpty())
         .map(

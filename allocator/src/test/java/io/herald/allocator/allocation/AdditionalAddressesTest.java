@@ -31,13 +31,12 @@ class AdditionalAddressesTest {
     return wanting(name, number).annotation("metallb.io/loadBalancerIPs", addresses);
   }
 
-  private void settings(MultiAddressGate gate, String... occupied) {
+  private void settings(String... occupied) {
     Map<IpAddress, Occupant> quarantined = new HashMap<>();
     for (String address : occupied) {
       quarantined.put(IpAddress.parse(address), new Occupant(new MacAddress(1), Optional.empty()));
     }
-    api.settings =
-        new AllocationSettings(Optional.empty(), "n1", quarantined, gate, Optional.empty());
+    api.settings = new AllocationSettings(Optional.empty(), "n1", quarantined);
   }
 
   static List<Arguments> wishes() {
@@ -123,27 +122,17 @@ class AdditionalAddressesTest {
     return List.of(
         Arguments.of(
             wanting("s", 9),
-            MultiAddressGate.ALLOW,
             field
                 + "asks for 9 addresses, and the Service has 6 of IPv4; add addresses to pool"
                 + " \"lan\", or ask for fewer"),
         Arguments.of(
-            wanting("s", 2),
-            MultiAddressGate.KEEP_EXISTING,
-            field
-                + "asks for 2 addresses, and the Service has 1 of IPv4; update the speakers that run an"
-                + " earlier release, and the Service will get its other addresses"),
-        Arguments.of(
             wanting("s", "two"),
-            MultiAddressGate.ALLOW,
             field + "is \"two\"; write how many addresses the Service is to have, 1 to 16"));
   }
 
   @ParameterizedTest
   @MethodSource("messages")
-  void unsatisfiedRequest_isReportedOnceWithTheFix(
-      ServiceBuilder service, MultiAddressGate gate, String why) {
-    settings(gate);
+  void unsatisfiedRequest_isReportedOnceWithTheFix(ServiceBuilder service, String why) {
     api.apply(service).reconcile();
     assertThat(api.status("s")).isNotEmpty();
     assertThat(api.events)
@@ -164,7 +153,7 @@ class AdditionalAddressesTest {
   void oneIsLost_theOthersStay(String lost, String addresses) {
     api.apply(wanting("s", 3)).reconcile();
     api.published();
-    settings(MultiAddressGate.ALLOW, lost);
+    settings(lost);
     api.reconcile();
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
     assertThat(api.published())
@@ -209,26 +198,6 @@ class AdditionalAddressesTest {
         .reconcile();
     assertThat(api.status("t")).containsExactly("10.0.0.2");
     assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.3");
-  }
-
-  /** An allocator of version 0.0.2 would replace several addresses of one family with a new one. */
-  @ParameterizedTest
-  @CsvSource({
-    "3, 3, 10.0.0.1 10.0.0.2 10.0.0.3",
-    "3, 2, 10.0.0.1 10.0.0.2",
-    "3, 1, 10.0.0.1",
-    "2, 1, 10.0.0.1",
-    "1, 1, 10.0.0.1 10.0.0.2 10.0.0.3",
-    "1, 0, 10.0.0.1"
-  })
-  void speakersOfAnEarlierRelease_noFurtherAddressesAreAssigned(
-      int speakers, int supporting, String addresses) {
-    api.apply(wanting("s", 2)).reconcile();
-    api.apply(api.edit("s").annotation("herald.io/addresses", "3"));
-    settings(MultiAddressGate.forCluster(speakers, supporting));
-    api.reconcile();
-    assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
-    assertThat(api.reconcile()).isZero();
   }
 
   @Test
@@ -306,15 +275,5 @@ class AdditionalAddressesTest {
 
     assertThat(api.status("s")).hasSize(16);
     assertThat(api.published()).hasSize(16).allMatch(event -> event.startsWith("IPAllocated"));
-  }
-
-  @Test
-  void namedAddress_thatOlderSpeakersCannotHandle_isReported() {
-    settings(MultiAddressGate.REMOVE);
-
-    api.apply(naming("s", 2, "10.0.0.2,10.0.0.3")).reconcile();
-
-    assertThat(api.status("s")).containsExactly("10.0.0.2");
-    assertThat(api.warnings.unmetRequests().toString()).contains("does not assign 10.0.0.3 yet");
   }
 }

@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
@@ -169,13 +168,7 @@ class AllocationPropertiesTest {
         }
       }
       case 1 -> api.pools(somePools(random));
-      case 2 -> {
-        MultiAddressGate gate =
-            MultiAddressGate.values()[random.nextInt(MultiAddressGate.values().length)];
-        api.settings =
-            new AllocationSettings(Optional.empty(), "n1", Map.of(), gate, Optional.empty());
-        api.restart();
-      }
+      case 2 -> api.restart();
       case 3 -> {
         if (exists) {
           api.apply(api.edit(name).noLoadBalancer());

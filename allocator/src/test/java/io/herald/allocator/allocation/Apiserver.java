@@ -44,8 +44,7 @@ final class Apiserver {
   PendingConfiguration pending = PendingConfiguration.NONE;
   AllocationState state = AllocationState.EMPTY;
   AllocationSettings settings =
-      new AllocationSettings(
-          Optional.empty(), "n1", Map.of(), MultiAddressGate.ALLOW, Optional.of("herald-system"));
+      new AllocationSettings(Optional.empty(), "n1", Map.of(), Optional.of("herald-system"));
   final List<Event> events = new ArrayList<>();
   Map<ServiceKey, List<IpAddress>> held = Map.of();
   Map<ServiceKey, List<IpAddress>> announced = Map.of();

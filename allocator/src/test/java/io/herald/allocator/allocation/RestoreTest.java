@@ -164,9 +164,7 @@ class RestoreTest {
   private void quarantine(String... addresses) {
     Occupant host = new Occupant(new MacAddress(9), Optional.empty());
     var hosts = Stream.of(addresses).collect(Collectors.toMap(IpAddress::parse, any -> host));
-    api.settings =
-        new AllocationSettings(
-            Optional.empty(), "n1", hosts, MultiAddressGate.ALLOW, Optional.empty());
+    api.settings = new AllocationSettings(Optional.empty(), "n1", hosts, Optional.empty());
     api.reconcile();
   }
 

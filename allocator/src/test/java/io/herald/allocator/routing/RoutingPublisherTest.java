@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorRef;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.herald.actors.replication.TableReplica;
 import io.herald.actors.replication.ValuePublisher;
 import io.herald.allocator.TestSpeaker;
@@ -38,10 +36,6 @@ import org.junit.jupiter.api.Test;
 @Tag("actors")
 @Tag("slow")
 class RoutingPublisherTest {
-  private static final Config LATER =
-      ConfigFactory.parseString("akka.cluster.app-version = \"2.0.0\"")
-          .withFallback(FrameSize.CONFIG);
-
   private static final Set<String> NODES =
       Set.of("worker-1.example.net", "worker-2.example.net", "worker-3.example.net");
 
@@ -97,8 +91,8 @@ class RoutingPublisherTest {
 
   @Test
   void publish_reachesMembersAndLateJoiners_andReplacesTheEarlierTermsRouting() {
-    TestSpeaker one = TestSpeaker.start("n1", null, LATER);
-    TestSpeaker two = TestSpeaker.start("n2", one, LATER);
+    TestSpeaker one = TestSpeaker.start("n1", null, FrameSize.CONFIG);
+    TestSpeaker two = TestSpeaker.start("n2", one, FrameSize.CONFIG);
     TestSpeaker three = null;
     try {
       AtomicReference<Routing> seen = follow(two);
@@ -109,7 +103,7 @@ class RoutingPublisherTest {
       publisher.tell(new ValuePublisher.Publish<>(routing(50_001, "other").toTable()));
       awaitSame(seen, routing(50_001, "other"));
 
-      three = TestSpeaker.start("n3", one, LATER);
+      three = TestSpeaker.start("n3", one, FrameSize.CONFIG);
       awaitSame(follow(three), routing(50_001, "other"));
 
       // The Lease was deleted: terms start over.
@@ -132,8 +126,8 @@ class RoutingPublisherTest {
         many.addresses().stream()
             .map(address -> new RoutedAddress(first.address(), address.service(), address.offers()))
             .toList();
-    TestSpeaker one = TestSpeaker.start("n1", null, LATER);
-    TestSpeaker two = TestSpeaker.start("n2", one, LATER);
+    TestSpeaker one = TestSpeaker.start("n1", null, FrameSize.CONFIG);
+    TestSpeaker two = TestSpeaker.start("n2", one, FrameSize.CONFIG);
     try {
       AtomicReference<Routing> seen = follow(two);
       AtomicReference<PlanVersion> version = new AtomicReference<>(PlanVersion.NONE);

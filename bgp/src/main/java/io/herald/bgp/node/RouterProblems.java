@@ -73,7 +73,7 @@ public final class RouterProblems implements Supplier<List<Problem>> {
    * Returns the problem {@code RouterFailed} for a node whose FRR does not have the desired
    * configuration, or empty if {@code cause} is an empty string.
    */
-  public static Optional<Problem> routerFailed(String node, String cause) {
+  private static Optional<Problem> routerFailed(String node, String cause) {
     return cause.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Derives the parts of Akka's configuration that depend on Herald's settings. The fixed parts are
@@ -22,12 +21,6 @@ public final class AkkaConfig {
    * akka://herald@10.0.0.1:7946}.
    */
   public static final String SYSTEM = "herald";
-
-  /**
-   * The Akka cluster role of a speaker that uses TLS. It is needed for speakers of version 0.0.2,
-   * which connect without encryption to members that lack this role.
-   */
-  private static final String ENCRYPTS = "encrypts";
 
   /**
    * The average time from a member's failure until its next Akka heartbeat is due, which is half of
@@ -47,21 +40,19 @@ public final class AkkaConfig {
   /**
    * Returns the values that override {@code herald-akka.conf}.
    *
-   * @param roles the Akka cluster roles that tell other members what this speaker supports
    * @param logLevel the value of {@code akka.loglevel}
    */
-  public static Config of(BootstrapSettings settings, List<String> roles, String logLevel) {
+  public static Config of(BootstrapSettings settings, String logLevel) {
     var values = new HashMap<String, Object>();
     values.put("akka.loglevel", logLevel);
-    remote(settings, roles, values);
+    remote(settings, values);
     management(settings, values);
     discovery(settings, values);
     cluster(settings, values);
     return ConfigFactory.parseMap(values, "herald's settings");
   }
 
-  private static void remote(
-      BootstrapSettings settings, List<String> roles, Map<String, Object> values) {
+  private static void remote(BootstrapSettings settings, Map<String, Object> values) {
     var network = settings.network();
     values.put("akka.remote.artery.canonical.hostname", Hosts.inUrl(network.host()));
     values.put("akka.remote.artery.canonical.port", network.meshPort());
@@ -70,9 +61,7 @@ public final class AkkaConfig {
     if (settings.encryption().isOn()) {
       // Use TLS between speakers. SpeakerTls supplies the keys, so no key store is configured.
       values.put("akka.remote.artery.transport", "tls-tcp");
-      values.put("akka.cluster.roles", Stream.concat(Stream.of(ENCRYPTS), roles.stream()).toList());
     } else {
-      values.put("akka.cluster.roles", roles);
       // Limit the number of TCP connections. Without TLS, any client can keep connections open, and
       // could otherwise exhaust the heap.
       values.put("akka.io.tcp.max-channels", MAX_CONNECTIONS);

@@ -74,7 +74,7 @@ public final class FormingJoinDecider implements JoinDecider {
         new FormingRule<>(settings.cluster().stableMargin(), settings.cluster().missingNodeGrace());
     this.cluster = Cluster.get(system);
     this.system = system;
-    this.compatibility = new Compatibility(system, settings);
+    this.compatibility = new Compatibility(settings);
   }
 
   @Override

@@ -54,7 +54,7 @@ public final class JoinWatch {
     this.cluster = Cluster.get(system);
     this.seeds = seeds.stream().limit(MAX_CHECKED).toList();
     this.meshPort = settings.network().meshPort();
-    this.compatibility = new Compatibility(system, settings);
+    this.compatibility = new Compatibility(settings);
   }
 
   /**

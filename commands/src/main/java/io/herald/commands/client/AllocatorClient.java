@@ -145,10 +145,8 @@ public final class AllocatorClient {
               : Optional.empty(),
           false);
     } catch (AccessException e) {
-      // A 404 means that the allocator has no decision yet, unless the speaker is older than 0.4.0
-      // and lacks this endpoint. Such a speaker also lacks the section "problems" in its state.
-      return new Reply<>(
-          Optional.empty(), e.isNotFound() && allocator.get().document().problems().isPresent());
+      // A 404 means that the allocator has no decision yet.
+      return new Reply<>(Optional.empty(), e.isNotFound());
     } catch (JsonParseException | IllegalArgumentException e) {
       return new Reply<>(Optional.empty(), false);
     }
@@ -156,7 +154,7 @@ public final class AllocatorClient {
 
   private DecisionPass estimate() throws IOException {
     note.accept(
-        "the allocator's decisions are estimated, because it has made none yet, cannot be reached, or is older than 0.4.0");
+        "the allocator's decisions are estimated, because it has made none yet or cannot be reached");
     return simulate();
   }
 

@@ -78,8 +78,7 @@ final class SpeakerClient {
 
   /**
    * Returns the number of connections through a speaker's node, not counting those to the {@code
-   * ignored} addresses, or empty if the speaker cannot count them. A speaker before 0.5.0 reports
-   * only the total, which includes the {@code ignored} addresses.
+   * ignored} addresses, or empty if the speaker cannot count them.
    */
   OptionalLong connections(SpeakerPod pod, Set<String> ignored) throws AccessException {
     Optional<JsonObject> byAddress = connectionsByAddress(pod);
@@ -91,10 +90,7 @@ final class SpeakerClient {
               .mapToLong(key -> Json.number(counts, key))
               .sum());
     }
-    JsonObject total = Json.parse(get(pod, "/state?section=connections"));
-    return Json.has(total, "connections")
-        ? OptionalLong.of(Json.number(total, "connections"))
-        : OptionalLong.empty();
+    return OptionalLong.empty();
   }
 
   /** Returns a node's open connections by address, or empty if its speaker cannot count them. */
@@ -204,8 +200,8 @@ final class SpeakerClient {
   /**
    * Reads the token for the speakers' management port. It derives the token from the speakers' key
    * if the user may read that. Otherwise it uses the Secret in which the speakers publish the token
-   * for read-only users. That Secret is the second choice because it is missing or stale while an
-   * older release runs.
+   * for read-only users. That Secret is the second choice, because speakers that read their key
+   * from a folder do not publish it.
    */
   String readToken(String namespace) throws IOException {
     try {
@@ -256,9 +252,8 @@ final class SpeakerClient {
       if (e.isDenied()) {
         throw new IOException(
             ("you cannot read the Secret %1$s/%2$s; ask for the Role and the ClusterRole herald-viewer"
-                    + " (docs/security.md). Speakers before version 0.1.0 do not create that Secret; with"
-                    + " them you need the permission to get the Secret %1$s/%3$s")
-                .formatted(namespace, TokenSecret.NAME, name),
+                    + " (docs/security.md)")
+                .formatted(namespace, TokenSecret.NAME),
             e);
       }
       if (e.isNotFound()) {

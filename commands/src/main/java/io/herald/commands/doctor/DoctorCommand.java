@@ -113,7 +113,7 @@ public final class DoctorCommand extends ClusterSubcommand {
             CiliumConfigMap.read(client.cluster(), workloads),
             speakers.settings().loadBalancerClass(),
             progress::note));
-    if (speakers.allocator().flatMap(view -> view.document().problems()).isEmpty()) {
+    if (speakers.allocator().isEmpty()) {
       // The allocator has not reported its problems, so derive the Services' problems from the
       // Service objects in the API.
       findings.addAll(

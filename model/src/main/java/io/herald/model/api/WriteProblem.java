@@ -34,17 +34,8 @@ public record WriteProblem(Kind kind, String detail) {
   }
 
   public Problem on(String node) {
-    return problem(kind == Kind.REFUSED, node, message(), fix());
-  }
-
-  /**
-   * Creates the problem {@code WritesRefused} or {@code WritesSlow} from finished texts. The
-   * commands need this for speakers of earlier releases, which report the texts without a problem
-   * code.
-   */
-  public static Problem problem(boolean refused, String node, String message, String fix) {
-    return refused
-        ? Problem.error(ProblemCode.WRITES_REFUSED, node, message, fix)
-        : Problem.degraded(ProblemCode.WRITES_SLOW, node, message, fix);
+    return kind == Kind.REFUSED
+        ? Problem.error(ProblemCode.WRITES_REFUSED, node, message(), fix())
+        : Problem.degraded(ProblemCode.WRITES_SLOW, node, message(), fix());
   }
 }

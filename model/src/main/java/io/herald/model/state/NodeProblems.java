@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Creates the {@link Problem}s about a node's interfaces and nftables rules. Most are derived from
- * sections of the speaker's {@code /state} document that earlier releases write too, so that the
- * commands can also derive them for speakers that do not list their own problems.
+ * sections of the speaker's {@code /state} document.
  */
 public final class NodeProblems {
 

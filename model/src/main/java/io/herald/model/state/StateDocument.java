@@ -13,8 +13,8 @@ import java.util.Optional;
  * The JSON document that a speaker serves at {@code /state}, as far as the commands and the status
  * page read it. Each component is one section, and its name is a released field name.
  *
- * <p>Speakers of earlier releases omit some sections. A missing section reads as an empty one,
- * except that it is an empty {@link Optional} where readers have to tell the two cases apart.
+ * <p>A request may select only some sections. A missing section reads as an empty one, except that
+ * it is an empty {@link Optional} where readers have to tell the two cases apart.
  *
  * @param cluster the Akka cluster that this speaker belongs to
  * @param unreachable the cluster members that Akka's failure detector reports as unreachable
@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param wire the problems with network interfaces that prevent this node from announcing
  * @param bgp absent if this node has no BGP router
  * @param spread absent if this node runs without Herald's nftables rules
- * @param problems the problems that this speaker's components report; absent before version 0.4.0
+ * @param problems the problems that this speaker's components report
  */
 public record StateDocument(
     SpeakerInfo speaker,
@@ -53,7 +53,7 @@ public record StateDocument(
     Rules rules,
     Rings rings,
     List<PodProbe> podProbes,
-    Optional<List<Problem>> problems) {
+    List<Problem> problems) {
 
   /** The document without any section, which stands for the state of a speaker that gave none. */
   public static final StateDocument EMPTY = read(new JsonObject());
@@ -71,8 +71,7 @@ public record StateDocument(
   /**
    * A speaker's node and version, and those of its settings that the commands need.
    *
-   * @param runtime "jvm" or "native". It is empty for speakers older than 0.7.0, which all use a
-   *     JVM
+   * @param runtime "jvm" or "native"
    * @param takeoverDelayMillis the wait before every takeover
    * @param takeoverProofMillis the wait before a takeover that cuts connections, or 0 if the
    *     operator has set the delay
@@ -192,7 +191,7 @@ public record StateDocument(
   /**
    * The result of testing the rules that are loaded only when a node or a pod fails.
    *
-   * @param done whether the test has run, which it never does on speakers up to release 0.6.0
+   * @param done whether the test has run
    */
   public record SelfTest(boolean done, List<Failure> failures) {}
 

@@ -22,11 +22,8 @@ class StateDocumentTest {
 
   @Test
   void read_emptyOrWronglyTypedOptionalSections_arePresent() {
-    StateDocument document =
-        StateDocument.read(
-            Json.object(Map.of("problems", List.of(), "bgp", Map.of(), "spread", 7)));
+    StateDocument document = StateDocument.read(Json.object(Map.of("bgp", Map.of(), "spread", 7)));
 
-    assertThat(document.problems()).contains(List.of());
     assertThat(document.bgp()).contains(new StateDocument.Bgp("", List.of()));
     assertThat(document.spread()).contains(new StateDocument.Spread("", List.of()));
   }

@@ -4,17 +4,12 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
-import akka.cluster.ClusterEvent.CurrentClusterState;
 import io.herald.actors.replication.Members;
-import io.herald.bootstrap.downing.OldReleases;
 import io.herald.bootstrap.keys.PeerOutages;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * An actor that passes Akka's cluster membership to two classes that are not actors. {@link
- * PeerOutages} gets the unreachable hosts, and {@link OldReleases} removes the members whose
- * release cannot read the plan.
+ * An actor that tells {@link PeerOutages} which hosts Akka's failure detector finds unreachable.
  */
 public final class MembershipRelay {
   /**
@@ -29,19 +24,9 @@ public final class MembershipRelay {
   private final Cluster cluster;
   private final PeerOutages outages;
 
-  private final OldReleases oldReleases;
-
-  /**
-   * The cluster state at the previous poll. Akka creates a new instance for each change, so
-   * comparing references detects a change.
-   */
-  private @Nullable CurrentClusterState lastState;
-
   private MembershipRelay(ActorSystem<?> system) {
     cluster = Cluster.get(system);
     outages = PeerOutages.of(system);
-
-    oldReleases = new OldReleases(cluster);
   }
 
   public static Behavior<?> create() {
@@ -60,11 +45,6 @@ public final class MembershipRelay {
     outages.update(
         state.getUnreachable().stream().map(Members::host).collect(Collectors.toSet()),
         System.nanoTime());
-    if (state != lastState) {
-      lastState = state;
-
-      oldReleases.removeFrom(state);
-    }
     return Behaviors.same();
   }
 }

@@ -244,23 +244,19 @@ final class Overview {
 
   /**
    * Converts a member's {@code /state} to the typed document from which problems are derived. A
-   * speaker's heap is small, so the lists that grow with the number of Services are left out. The
-   * sections {@code allocator}, {@code bgp} and {@code spread} are kept in full only for a speaker
-   * before version 0.4.0, whose problems have to be derived from them.
+   * speaker's heap is small, so the lists that grow with the number of Services are left out.
    */
   private static StateDocument abridge(JsonObject state, JsonObject cluster) {
     JsonObject abridged = new JsonObject();
     abridged.asMap().putAll(state.asMap());
     abridged.add("speakers", cluster.get("speakers"));
     abridged.remove("announced");
-    if (state.has("problems")) {
-      JsonObject allocator = new JsonObject();
-      Stream.of("holding", "planning", "term")
-          .forEach(name -> allocator.add(name, Json.child(state, "allocator").get(name)));
-      abridged.add("allocator", allocator);
-      abridged.remove("bgp");
-      abridged.remove("spread");
-    }
+    JsonObject allocator = new JsonObject();
+    Stream.of("holding", "planning", "term")
+        .forEach(name -> allocator.add(name, Json.child(state, "allocator").get(name)));
+    abridged.add("allocator", allocator);
+    abridged.remove("bgp");
+    abridged.remove("spread");
     return StateDocument.read(abridged);
   }
 

@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValue;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -15,19 +14,15 @@ import java.util.regex.PatternSyntaxException;
  * Reads typed values from one block of settings, such as {@code herald.network}. An invalid value
  * is recorded in {@code problems} and replaced with a harmless one instead of throwing, so that a
  * single start reports every error.
- *
- * @param formerKeys maps a renamed setting's current key to its former key, if the value comes from
- *     the former key
  */
-record Section(Config config, Map<String, String> formerKeys, String path, List<String> problems) {
+record Section(Config config, String path, List<String> problems) {
 
   Section child(String name) {
-    return new Section(config, formerKeys, path + "." + name, problems);
+    return new Section(config, path + "." + name, problems);
   }
 
   String key(String name) {
-    String key = path + "." + name;
-    return formerKeys.getOrDefault(key, key);
+    return path + "." + name;
   }
 
   void problem(String name, String fault) {

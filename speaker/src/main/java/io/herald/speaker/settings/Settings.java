@@ -1,7 +1,6 @@
 package io.herald.speaker.settings;
 
 import com.typesafe.config.Config;
-import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.announcer.wire.WireSettings;
 import io.herald.bootstrap.BootstrapSettings;
 import io.herald.bootstrap.BootstrapSettings.Cluster;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -176,20 +174,17 @@ public record Settings(
 
   /** Returns the complete configuration of the speaker's actor system. */
   public Config akkaConfig() {
-    return AkkaConfig.of(bootstrap(), List.of(MultiAddressGate.ROLE), log.level().inAkka())
-        .withFallback(config);
+    return AkkaConfig.of(bootstrap(), log.level().inAkka()).withFallback(config);
   }
 
   /**
    * Reads and validates the settings.
    *
-   * @param formerKeys maps a renamed setting's current key to its former key, if the value comes
-   *     from the former key
    * @throws SettingsException if any setting is invalid; it names all of them
    */
-  static Settings from(Config config, Map<String, String> formerKeys) {
+  static Settings from(Config config) {
     var problems = new ArrayList<String>();
-    var herald = new Section(config, formerKeys, "herald", problems);
+    var herald = new Section(config, "herald", problems);
     var network = network(herald.child("network"));
     boolean spreads = herald.child("spread").flag("enabled");
     var silentNodeTimeout =

@@ -3,6 +3,7 @@ package io.herald.speaker.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigOriginFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,21 +88,27 @@ public final class SettingsLoader {
             .withFallback(fromFile());
     rejectUnknownKeys(user);
     try {
-      var config = user.withFallback(reference()).resolve();
-      return Settings.from(config, formerKeysInUse(config));
+      return Settings.from(withCurrentKeys(user.withFallback(reference()).resolve()));
     } catch (ConfigException e) {
       throw new SettingsException(List.of(String.valueOf(e.getMessage())));
     }
   }
 
   /**
-   * Returns the renamed settings whose value comes from the former key. They are read under that
-   * key, so that an error names the key that the user wrote.
+   * Copies the values of former keys to the current keys. The origin of a copy names the former
+   * key, so that an error shows the key that the user wrote.
    */
-  private Map<String, String> formerKeysInUse(Config config) {
-    var inUse = new HashMap<>(SettingKeys.FORMER);
-    inUse.entrySet().removeIf(entry -> !formerKeyWins(config, entry.getKey(), entry.getValue()));
-    return inUse;
+  private Config withCurrentKeys(Config config) {
+    var current = config;
+    for (var renamed : SettingKeys.FORMER.entrySet()) {
+      String former = renamed.getValue();
+      if (formerKeyWins(config, renamed.getKey(), former)) {
+        var value = config.getValue(former);
+        var origin = ConfigOriginFactory.newSimple(former + " in " + value.origin().description());
+        current = current.withValue(renamed.getKey(), value.withOrigin(origin));
+      }
+    }
+    return current;
   }
 
   private boolean formerKeyWins(Config config, String key, String former) {

@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the parts of a speaker that an update can break although the speaker is ready: FRR and its
- * sessions, Herald's nftables rules, and the allocator's access to the API server. Other speakers
- * may run an earlier release, so a part that they do not report counts as unknown. Not thread-safe.
+ * sessions, Herald's nftables rules, and the allocator's access to the API server. A part that
+ * another speaker does not report counts as unknown. Not thread-safe.
  */
 public final class TrialChecks {
   private static final Logger log = LoggerFactory.getLogger(TrialChecks.class);
@@ -208,7 +208,7 @@ public final class TrialChecks {
   private Map<SpeakerPart, PartState> ownRules() {
     JsonObject sections = new JsonObject();
     state.state(Set.of(StateSection.RINGS, StateSection.RULES)).forEach(sections::add);
-    Map<SpeakerPart, PartState> own = ofState(StateDocument.read(sections));
+    Map<SpeakerPart, PartState> own = ofState(sections);
     // The rules report no problem before the first attempts to load them have failed.
     if (nodeRules.filter(rules -> !rules.status().settled()).isPresent()) {
       own.replace(Kind.NODE_RULES.part(), PartState.WORKS, PartState.STARTS);
@@ -286,7 +286,8 @@ public final class TrialChecks {
    * Returns the state of the nftables rules and the allocator that a speaker's {@code /state}
    * shows.
    */
-  static Map<SpeakerPart, PartState> ofState(StateDocument document) {
+  static Map<SpeakerPart, PartState> ofState(JsonObject sections) {
+    StateDocument document = StateDocument.read(sections);
     Map<SpeakerPart, PartState> results = new HashMap<>();
     // Leave out the rules of a node without kube-proxy. Releases differ in how they detect that and
     // in which rules they load there, so a comparison would blame the update.
@@ -297,17 +298,15 @@ public final class TrialChecks {
     if (document.rules().selfTest().done()) {
       results.put(Kind.FAILOVER_RULES.part(), ofFailures(document.rules().selfTest().failures()));
     }
-    document
-        .problems()
-        .ifPresent(
-            problems ->
-                results.put(
-                    Kind.ALLOCATOR.part(),
-                    PartState.of(
-                        problems.stream()
-                            .filter(problem -> ALLOCATOR_FAULTS.contains(problem.code()))
-                            .map(Problem::message)
-                            .findFirst())));
+    if (sections.has("problems")) {
+      results.put(
+          Kind.ALLOCATOR.part(),
+          PartState.of(
+              document.problems().stream()
+                  .filter(problem -> ALLOCATOR_FAULTS.contains(problem.code()))
+                  .map(Problem::message)
+                  .findFirst()));
+    }
     return results;
   }
 
@@ -337,7 +336,7 @@ public final class TrialChecks {
 
   private static Map<SpeakerPart, PartState> read(PeerHttpClient.Response response) {
     try {
-      return ofState(StateDocument.read(Json.parse(response.body())));
+      return ofState(Json.parse(response.body()));
     } catch (RuntimeException e) {
       log.debug("another speaker's state cannot be read", e);
       return Map.of();

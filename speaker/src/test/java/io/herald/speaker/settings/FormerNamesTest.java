@@ -108,7 +108,7 @@ class FormerNamesTest {
 
     assertThatThrownBy(loader::load)
         .isInstanceOf(SettingsException.class)
-        .hasMessageContaining(key + " has type");
+        .hasMessageContainingAll(key, " has type");
   }
 
   @Test

@@ -7,7 +7,6 @@ import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.model.json.Json;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
-import io.herald.model.state.StateDocument;
 import io.herald.speaker.startup.SpeakerPart.Kind;
 import io.herald.speaker.startup.TrialRecord.Parts;
 import java.time.Instant;
@@ -156,7 +155,7 @@ class TrialFaultsTest {
          "problems": [{"code": "NoAddress", "message": "x"}, {"code": "TokenRejected", "message": "no"}]}
         """;
 
-    assertThat(TrialChecks.ofState(StateDocument.read(Json.parse(state))))
+    assertThat(TrialChecks.ofState(Json.parse(state)))
         .isEqualTo(
             Map.of(
                 Kind.NODE_RULES.part(),
@@ -165,7 +164,7 @@ class TrialFaultsTest {
                 PartState.WORKS,
                 Kind.ALLOCATOR.part(),
                 new PartState.Fails("no")));
-    assertThat(TrialChecks.ofState(StateDocument.EMPTY)).isEmpty();
+    assertThat(TrialChecks.ofState(Json.parse("{}"))).isEmpty();
   }
 
   @Test
@@ -209,12 +208,12 @@ class TrialFaultsTest {
 
   private static Map<SpeakerPart, PartState> withRings(String problem) {
     String state = "{rings: {enabled: true, problem: '%s'}}".formatted(problem);
-    return TrialChecks.ofState(StateDocument.read(Json.parse(state)));
+    return TrialChecks.ofState(Json.parse(state));
   }
 
   private static Map<SpeakerPart, PartState> withSelfTest(String result) {
     String state = "{rings: {enabled: true}, rules: {selfTest: %s}}".formatted(result);
-    return TrialChecks.ofState(StateDocument.read(Json.parse(state)));
+    return TrialChecks.ofState(Json.parse(state));
   }
 
   @ParameterizedTest
