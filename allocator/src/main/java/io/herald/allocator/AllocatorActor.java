@@ -17,12 +17,8 @@ import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.ProbeRequest;
 import io.herald.actors.replication.ConfigurationReplica;
 import io.herald.actors.replication.PlanReplica;
-import io.herald.actors.replication.ReplicaWriter;
 import io.herald.actors.replication.SingleValue;
 import io.herald.actors.replication.ValuePublisher;
-import io.herald.allocator.allocation.Allocation;
-import io.herald.allocator.allocation.AllocationSettings;
-import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.observation.Quarantine;
 import io.herald.allocator.observation.SpeakerWatch;
@@ -30,44 +26,28 @@ import io.herald.allocator.report.MissingConfiguration;
 import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.routing.RoutingActor;
 import io.herald.dynamicpools.PoolReplicas;
-import io.herald.dynamicpools.tracking.PoolDemand;
-import io.herald.dynamicpools.tracking.PoolFacts;
 import io.herald.dynamicpools.tracking.PoolReport;
 import io.herald.dynamicpools.tracking.PoolTracker;
 import io.herald.model.api.KubernetesApi;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
-import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
-import io.herald.model.plan.PlanVersion;
-import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.placement.history.LocalTraffic;
 import io.herald.placement.incremental.PassCheck;
-import io.herald.placement.owners.MetalLbElection;
-import io.herald.placement.plan.PlacementStart;
-import io.herald.placement.plan.Planner;
-import io.herald.placement.routes.RoutingResult;
-import io.herald.placement.spread.SpreadInput;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The allocator: the one actor in the cluster that assigns addresses to Services and writes the
  * plan. Most messages only update its inputs and request an <em>allocation pass</em>, which decides
- * again for the Services that have changed. <b>{@link #runPass} lists the steps of a pass.</b>
+ * again for the Services that have changed. <b>{@link PassRunner} runs the passes.</b>
  *
- * <p><b>States.</b> The actor handles the same messages in every state. Its {@link AllocatorState}
- * decides how much a pass does, and {@link #state} derives it.
+ * <p><b>States.</b> The actor handles the same messages in every {@link AllocatorState}.
  *
  * <p><b>What makes it a singleton.</b> Every speaker runs an {@link Elector}. On the oldest live
  * speaker, the elector starts an {@link AllocatorSupervisor}, which contends for a Kubernetes Lease
@@ -143,8 +123,6 @@ final class AllocatorActor {
                 timers -> new AllocatorActor(context, timers, settings, api, ports).start()));
   }
 
-  private static final Logger log = LoggerFactory.getLogger(AllocatorActor.class);
-
   /** The interval for polling a kube-proxy that does not send traffic to a new pod yet. */
   private static final Duration PROXY_POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -163,29 +141,14 @@ final class AllocatorActor {
   private final PoolTracker dynamicPools = new PoolTracker();
 
   private final WriteBacklog backlog = new WriteBacklog();
-  private final PassCheck check = PassSchedule.loggingCheck();
   private final PassSchedule schedule;
-  private final PlacementStart placementStart = new PlacementStart();
+  private final PassRunner passes;
   private final ServiceReconciler reconciler;
 
-  private final ActorRef<ValuePublisher.Command<Plan>> planPublisher;
-  private final ActorRef<NodeRulesPublisher.Command> nodeRules;
-  private final ActorRef<ReplicaWriter.Command<PoolDemand>> poolDemand;
-  private final ConfigurationReplica lastValidConfiguration;
-  private final SingleValue.Writer<NodeList> nodeList;
-  private final LastDecision lastDecision = new LastDecision();
   private final AllocatorReporter reporter;
   private final AddressBookKeeper addressBook;
-
-  /** The planner, which is empty until the plan of the previous allocator has been read. */
-  private Optional<Planner> planner = Optional.empty();
-
-  private ServiceReconciler.Outcome outcome = ServiceReconciler.Outcome.NOTHING;
-  private AllocatorStatus status = AllocatorStatus.waiting(0);
-  private double planMessageShare;
-
-  /** False while the receptionist lists this actor under {@link AllocatorRelay#WITHOUT_LEASE}. */
-  private boolean listedAsLeaseHolder = true;
+  private final StatusPublisher status;
+  private final LeaseListing leaseListing;
 
   private AllocatorActor(
       ActorContext<AllocatorCommand> context,
@@ -202,21 +165,22 @@ final class AllocatorActor {
     ActorRef<AllocatorCommand> self = context.getSelf();
     Cluster cluster = Cluster.get(system);
 
-    nodeList = new SingleValue.Writer<>(system, SingleValue.NODE_LIST);
-    poolDemand = spawn(PoolReplicas.demandWriter(), "pool-demand");
+    var nodeList = new SingleValue.Writer<>(system, SingleValue.NODE_LIST);
+    var poolDemand = spawn(PoolReplicas.demandWriter(), "pool-demand");
     var onSpeakers = context.messageAdapter(SpeakerWatch.Speakers.class, SpeakersChanged::new);
     speakerWatch = spawn(SpeakerWatch.create(onSpeakers), "speakers");
     inputs = new AllocatorInputs(cluster, NodeFeed.of(system).current());
+    PassCheck check = PassSchedule.loggingCheck();
     schedule = new PassSchedule(self, timers, backlog, check);
 
     var onRouting = context.messageAdapter(RoutingActor.State.class, RoutingChanged::new);
     ActorRef<RoutingActor.Command> routing = spawn(RoutingActor.create(api, onRouting), "routing");
-    nodeRules =
+    var nodeRules =
         spawn(
             NodeRulesPublisher.create(
                 api.lease()::term, settings, report -> self.tell(new NodeRulesPlanned(report))),
             "spreading");
-    planPublisher =
+    var planPublisher =
         spawn(
             PlanReplica.publisher(
                 plan -> self.tell(new PlanReceived(plan)),
@@ -237,10 +201,35 @@ final class AllocatorActor {
             check);
     addressBook =
         new AddressBookKeeper(api, self::tell, reconciler.claimBook(), reconciler.moves());
+    var lastDecision = new LastDecision();
     reporter = new AllocatorReporter(settings, api, inputs, lastDecision);
     probes = new QuarantineProbes(quarantine, cluster.selfMember().address(), self);
-    lastValidConfiguration = new ConfigurationReplica(system);
+    var lastValidConfiguration = new ConfigurationReplica(system);
     watch = new SnapshotWatch(api, self, lastValidConfiguration);
+    leaseListing = new LeaseListing(system.receptionist(), self);
+
+    var parts =
+        new AllocatorParts(
+            settings,
+            api,
+            ports,
+            watch,
+            inputs,
+            quarantine,
+            dynamicPools,
+            schedule,
+            check,
+            reconciler,
+            addressBook,
+            reporter,
+            lastDecision);
+    status = new StatusPublisher(parts);
+    passes =
+        new PassRunner(
+            parts,
+            status,
+            new AllocatorReplicas(poolDemand, lastValidConfiguration, nodeList),
+            nodeRules);
   }
 
   private Behavior<AllocatorCommand> start() {
@@ -251,7 +240,7 @@ final class AllocatorActor {
     tellReceptionist(Receptionist.register(AllocatorRelay.ACTING, context.getSelf()));
     tellReceptionist(
         Receptionist.subscribe(ProbeRequest.PROBERS, context.spawn(relayProbers(), "probers")));
-    publishStatus();
+    passes.publishStatus();
     return receive();
   }
 
@@ -301,7 +290,7 @@ final class AllocatorActor {
   private Behavior<AllocatorCommand> onApiReachable(SnapshotWatch.Reachable changed) {
     if (watch.isCurrent(changed)) {
       if (inputs.updateApiReachable(changed.reachable())) {
-        publishStatus();
+        passes.publishStatus();
       }
       schedule.request();
     }
@@ -314,30 +303,8 @@ final class AllocatorActor {
     return Behaviors.same();
   }
 
-  /** Continues from another allocator's plan, unless this actor's own plan is at least as new. */
   private Behavior<AllocatorCommand> onPlanReceived(PlanReceived received) {
-    Plan plan = received.plan();
-    if (planner.isPresent() && !plan.version().isAfter(planner.get().plan().version())) {
-      return Behaviors.same();
-    }
-    if (plan.version().term() < PlanVersion.LAST_TERM) {
-      // Raise the Lease's term number above the one in the plan's version, so that the plans of the
-      // Lease's holder count as newer than any plan that was made without the Lease.
-      api.lease().raiseTermAbove(plan.version().term());
-    }
-    log.atInfo()
-        .addKeyValue("version", plan.version())
-        .addKeyValue("addresses", plan.assignments().size())
-        .log("took over the plan");
-    planner =
-        Optional.of(
-            new Planner(
-                plan,
-                inputs.isFounder(),
-                settings.placement(),
-                ThreadLocalRandom.current(),
-                check));
-    schedule.request();
+    passes.continueFrom(received.plan());
     return Behaviors.same();
   }
 
@@ -351,7 +318,7 @@ final class AllocatorActor {
 
   private Behavior<AllocatorCommand> onNodeHealthChanged(NodeHealthChanged changed) {
     switch (inputs.updateNodes(changed.view())) {
-      case IMMEDIATE_PASS -> runPass();
+      case IMMEDIATE_PASS -> passes.runPass();
       case THROTTLED_PASS -> schedule.request();
       case NO_PASS -> {}
     }
@@ -363,7 +330,7 @@ final class AllocatorActor {
       schedule.request();
     }
     reporter.reportProblems();
-    updateStatusResources();
+    passes.updateStatusResources();
     return Behaviors.same();
   }
 
@@ -392,9 +359,9 @@ final class AllocatorActor {
    * the plan does not show that yet, this requests an allocation pass to update the plan.
    */
   private Behavior<AllocatorCommand> onAnnounced(Announced announced) {
-    if (hasReadClusterAndPlan()) {
+    if (passes.hasReadClusterAndPlan()) {
       for (Claim claim : announced.claims()) {
-        claims.onAnnounced(claim, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
+        claims.onAnnounced(claim, passes.plan(), inputs.snapshot().orElseThrow());
       }
       if (announced.claims().stream().anyMatch(Claim::provisional)) {
         schedule.requestLater();
@@ -413,8 +380,8 @@ final class AllocatorActor {
     if (!conflict.announced() && inputs.isSpeaker(conflict.mac())) {
       return Behaviors.same();
     }
-    if (hasReadClusterAndPlan()) {
-      claims.onConflict(conflict, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
+    if (passes.hasReadClusterAndPlan()) {
+      claims.onConflict(conflict, passes.plan(), inputs.snapshot().orElseThrow());
     }
     // Quarantine an announced address too if its DHCP lease has expired, because the DHCP server
     // may have given it to the other host.
@@ -455,24 +422,21 @@ final class AllocatorActor {
   }
 
   private Behavior<AllocatorCommand> onPlanSizeMeasured(PlanSizeMeasured measured) {
-    planMessageShare = measured.share();
+    status.recordPlanSize(measured.share());
     return Behaviors.same();
   }
 
   private Behavior<AllocatorCommand> onDue(PassSchedule.Due due) {
     switch (due) {
-      case REQUESTED_PASS -> schedule.runRequested(this::runPass);
+      case REQUESTED_PASS -> schedule.runRequested(passes::runPass);
       case PERIODIC_PASS -> schedule.runPeriodic(this::runPeriodicPass);
-      case FIRST_PLACEMENT -> {
-        placementStart.endWait();
-        runPass();
-      }
+      case FIRST_PLACEMENT -> passes.runFirstPlacement();
       case DELAYED_REQUEST -> schedule.request();
       case PROBES -> {
-        scheduleProbes();
-        probes.send(outcome.awaitedAddresses(), inputs.speakers());
+        passes.scheduleProbes();
+        probes.send(passes.awaitedAddresses(), inputs.speakers());
       }
-      case REPORT -> updateStatusResources();
+      case REPORT -> passes.updateStatusResources();
     }
     return Behaviors.same();
   }
@@ -488,267 +452,6 @@ final class AllocatorActor {
   }
 
   /**
-   * Runs one allocation pass: decides the addresses, routes, owners and conditions of the Services,
-   * and publishes what has changed.
-   */
-  private void runPass() {
-    boolean holdsLease = watch.mayAllocate() && addressBook.isAnswered();
-    AllocatorState state = state(holdsLease);
-    pausePoolDemand();
-    switch (state) {
-      case STARTING -> outcome = ServiceReconciler.Outcome.NOTHING;
-      case CUT_OFF -> {}
-      case PLANNING, ALLOCATING -> {
-        ClusterSnapshot snapshot = observeCluster(state);
-        ServiceReconciler.Pass pass = beginPass(snapshot, state);
-        ServiceReconciler.Allocated addresses = reconciler.allocateAddresses(pass);
-        RoutingResult routes = reconciler.routeOverBgp(pass, addresses);
-        Optional<ServiceReconciler.Placed> owners =
-            reconciler.chooseOwners(pass, addresses, routes);
-        owners.ifPresent(placed -> scheduleOwnersWithoutSpeaker(pass, placed));
-        reconciler.writeConditions(pass, addresses, owners);
-        outcome = reconciler.summarize(pass, addresses, routes, owners);
-        updateDhcpLeases(pass);
-        scheduleSharingConflicts(pass);
-        scheduleProbes();
-        publishPoolDemand();
-        planNodeRules(pass);
-      }
-    }
-    publishStatus();
-    updateStatusResources();
-    inputs.snapshot().ifPresent(reporter::reportChecks);
-    // Publish the configuration's problems even if this pass has decided nothing, because an
-    // invalid configuration may be what keeps the allocator from starting.
-    if (holdsLease) {
-      publishConfigurationAndNodes();
-      addressBook.store();
-    }
-  }
-
-  /**
-   * Returns the allocator's current state, which decides how much an allocation pass does.
-   *
-   * @param holdsLease whether this actor holds the Lease, and has read the Services and the address
-   *     book since it acquired the Lease
-   */
-  private AllocatorState state(boolean holdsLease) {
-    if (!hasReadClusterAndPlan() || !inputs.isConfigured()) {
-      return AllocatorState.STARTING;
-    }
-    if (!inputs.isApiReachable()) {
-      return AllocatorState.CUT_OFF;
-    }
-    return holdsLease ? AllocatorState.ALLOCATING : AllocatorState.PLANNING;
-  }
-
-  /**
-   * Lets another allocator overwrite the replicated requests for DHCP leases and IPv6 prefixes
-   * while this one makes no decisions. Otherwise this actor would keep restoring its own requests.
-   * The pause ends when {@link #publishPoolDemand} runs.
-   */
-  private void pausePoolDemand() {
-    poolDemand.tell(new ReplicaWriter.Pause<>());
-  }
-
-  /**
-   * Returns the API server's snapshot together with what Herald has observed itself: the health of
-   * nodes and kube-proxies, and the current ranges of dynamic pools. Also quarantines the pool
-   * addresses that nodes use.
-   */
-  private ClusterSnapshot observeCluster(AllocatorState state) {
-    ClusterSnapshot observed =
-        inputs.addObservations(
-            inputs.snapshot().orElseThrow(), planner.orElseThrow().plan(), settings.node());
-    if (inputs.toleratesSilence()) {
-      schedule.requestLater();
-    }
-    reporter.reportKubeProxies(observed);
-    Collection<SpeakerReport> speakers = inputs.speakers().values();
-    PoolFacts facts =
-        new PoolFacts(
-            speakers,
-            inputs.poolReports(),
-            quarantine.ofOtherHosts(),
-            pool -> Allocation.holders(observed, pool, settings.loadBalancerClass()),
-            Instant.now());
-    dynamicPools.update(observed, facts, state == AllocatorState.ALLOCATING);
-    lastDecision.recordPools(dynamicPools.problems());
-    ClusterSnapshot snapshot = dynamicPools.resolve(observed);
-    quarantine.update(snapshot, speakers);
-    return snapshot;
-  }
-
-  private ServiceReconciler.Pass beginPass(ClusterSnapshot snapshot, AllocatorState state) {
-    return new ServiceReconciler.Pass(
-        snapshot,
-        planner.orElseThrow(),
-        inputs.roster(ports.expectedSpeakers().get()),
-        api.lease().term(),
-        state,
-        tryStartPlacing(snapshot),
-        inputs.routing().routers(),
-        new AllocationSettings(
-            settings.loadBalancerClass(),
-            settings.node(),
-            quarantine.addresses(),
-            Optional.of(settings.namespace())),
-        System.nanoTime());
-  }
-
-  /**
-   * Returns whether enough speakers have reported to choose owners. If some are still missing, this
-   * starts the timer that ends the wait for them.
-   */
-  private boolean tryStartPlacing(ClusterSnapshot snapshot) {
-    int speakers = inputs.speakers().size();
-    boolean complete =
-        inputs.haveAllReported()
-            && (!planner.orElseThrow().hasNoPlanYet() || speakers >= snapshot.nodes().size());
-    boolean mayPlace = placementStart.tryStart(speakers, complete, isMigrating(snapshot));
-    if (!mayPlace && speakers > 0) {
-      schedule.awaitFurtherSpeakers();
-    }
-    return mayPlace;
-  }
-
-  /**
-   * Returns whether MetalLB has served this cluster until now, and the speaker of a working node
-   * has yet to report.
-   */
-  private boolean isMigrating(ClusterSnapshot snapshot) {
-    return planner.orElseThrow().hasNoPlanYet()
-        && snapshot.services().values().stream()
-            .filter(service -> settings.manages(service) && service.conditions().isEmpty())
-            .anyMatch(MetalLbElection::appliesTo)
-        && ports.expectedSpeakers().get().stream()
-            .filter(node -> !inputs.speakers().containsKey(node))
-            .map(snapshot.nodes()::get)
-            .anyMatch(node -> node != null && !node.readyUnknown());
-  }
-
-  /** Tells the DHCP pools which Services need a lease, and which addresses are still in use. */
-  private void updateDhcpLeases(ServiceReconciler.Pass pass) {
-    if (pass.mayAllocate()) {
-      dynamicPools.adjustLeases(
-          outcome.waitingForLeases(), reconciler::usedAddresses, Instant.now(), System.nanoTime());
-    }
-  }
-
-  /**
-   * Requests a later allocation pass if Services that share an address have become incompatible,
-   * and the choice of which one keeps it was postponed to wait for further edits.
-   */
-  private void scheduleSharingConflicts(ServiceReconciler.Pass pass) {
-    if (pass.mayAllocate() && reconciler.hasDeferredConflicts()) {
-      schedule.requestLater();
-    }
-  }
-
-  /**
-   * Requests a later allocation pass if the plan has changed while a speaker is down. An address
-   * that has just lost its owner can go to that speaker's node only in the next plan.
-   */
-  private void scheduleOwnersWithoutSpeaker(
-      ServiceReconciler.Pass pass, ServiceReconciler.Placed placed) {
-    if (!pass.speakers().missingOnLiveNodes().isEmpty()
-        && !placed.input().previous().version().equals(pass.planner().plan().version())) {
-      schedule.requestLater();
-    }
-  }
-
-  /** Schedules ARP or NDP probes if a Service waits for an address that another host uses. */
-  private void scheduleProbes() {
-    if (!outcome.awaitedAddresses().isEmpty()) {
-      schedule.probeLater();
-    }
-  }
-
-  /** Tells the speakers which DHCP leases and IPv6 prefixes the dynamic pools need. */
-  private void publishPoolDemand() {
-    PoolDemand demand = dynamicPools.demand();
-    poolDemand.tell(
-        new ReplicaWriter.Write<>(
-            demand.equals(PoolDemand.NONE) ? Optional.empty() : Optional.of(demand)));
-  }
-
-  /**
-   * Sends the results of an allocation pass to the child actor that decides how connections are
-   * spread over the nodes, and which addresses get a virtual MAC address.
-   */
-  private void planNodeRules(ServiceReconciler.Pass pass) {
-    if (placementStart.hasStarted()) {
-      nodeRules.tell(
-          new NodeRulesPublisher.Update(
-              new SpreadInput(
-                  pass.snapshot(),
-                  inputs.speakersIncludingMissing(),
-                  inputs.view().down(),
-                  pass.planner().observedPlan(),
-                  outcome.routed()),
-              check.isDue()));
-    }
-  }
-
-  /** Publishes the allocator's state for the metrics and {@code /state}, if it has changed. */
-  private void publishStatus() {
-    lastDecision.recordPass(outcome.details());
-    lastDecision.recordMoves(reconciler.moves().history());
-    AllocatorStatus next =
-        new AllocatorStatus(
-            true,
-            true,
-            api.lease().isHeld(),
-            api.lease().term(),
-            inputs.isApiReachable(),
-            inputs.isConfigured(),
-            planner.map(Planner::plan).orElse(Plan.EMPTY),
-            inputs.snapshot().map(ClusterSnapshot::problems).orElse(List.of()),
-            outcome.unassigned(),
-            outcome.unannounced(),
-            inputs.snapshot().map(this::poolUsage).orElse(List.of()),
-            quarantine.addresses(),
-            reconciler.moves().last(),
-            planMessageShare,
-            reconciler.differences(),
-            lastDecision);
-    if (!next.equals(status)) {
-      status = next;
-      ports.status().accept(next);
-    }
-  }
-
-  private List<PoolUsage> poolUsage(ClusterSnapshot snapshot) {
-    return reconciler.pools(
-        dynamicPools.resolve(snapshot).configuration(), quarantine.addresses().keySet());
-  }
-
-  /**
-   * Updates the ServiceL2Status and ServiceBGPStatus objects and the pools' statuses. This needs
-   * the Lease, and a plan that this actor has made: the previous one may name speakers that are
-   * gone.
-   */
-  private void updateStatusResources() {
-    if (placementStart.hasStarted()
-        && api.lease().isHeld()
-        && reporter.reportPlan(planner.orElseThrow().observedPlan(), status.pools())) {
-      schedule.reportLater();
-    }
-  }
-
-  /**
-   * Writes the configuration's problems to the API server, and replicates the last valid
-   * configuration and the list of Nodes to the other speakers.
-   */
-  private void publishConfigurationAndNodes() {
-    ClusterSnapshot snapshot = inputs.snapshot().orElseThrow();
-    reporter.reportConfiguration(snapshot);
-    lastValidConfiguration.publish(api.lease().term());
-    long term = api.lease().term();
-    nodeList.publish(term, NodeList.of(term, snapshot.nodes().values()));
-  }
-
-  /**
    * Runs the allocation pass that is due once per {@code PassSchedule.RESYNC_INTERVAL}, and the
    * work that needs no faster reaction.
    */
@@ -756,39 +459,22 @@ final class AllocatorActor {
     Optional<ClusterSnapshot> snapshot = inputs.snapshot();
     snapshot.ifPresent(read -> speakerWatch.tell(new SpeakerWatch.Nodes(read.nodes().keySet())));
     addressBook.read();
-    runPass();
+    passes.runPass();
     if (watch.mayAllocate() && snapshot.isPresent()) {
       // Report a missing configuration on the Services only in a periodic pass, because users often
       // apply a Service and the configuration together, and the Service may arrive first.
       reporter.reportServices(snapshot.get());
-      if (!inputs.isConfigured() && planner.filter(Planner::hasNoPlanYet).isPresent()) {
+      if (!inputs.isConfigured() && passes.hasNoPlanYet()) {
         MissingConfiguration.unannouncedWrites(snapshot.get(), settings::manages)
             .forEach(this::writeStatus);
       }
     }
   }
 
-  private boolean hasReadClusterAndPlan() {
-    return inputs.snapshot().isPresent() && planner.isPresent();
-  }
-
-  /**
-   * Tells the other speakers, through the receptionist, whether this actor holds the Lease. If it
-   * lacks the Lease for {@link Election#ESCALATION_DELAY}, another speaker contends too.
-   */
   private void updateLeaseListing() {
-    if (listedAsLeaseHolder == api.lease().isHeld()) {
-      return;
+    if (leaseListing.update(api.lease().isHeld())) {
+      schedule.request();
     }
-    listedAsLeaseHolder = !listedAsLeaseHolder;
-    if (listedAsLeaseHolder) {
-      log.info("the allocator holds the Lease, and allocates addresses");
-      tellReceptionist(Receptionist.deregister(AllocatorRelay.WITHOUT_LEASE, context.getSelf()));
-    } else {
-      log.info("the allocator does not hold the Lease, and only places existing addresses");
-      tellReceptionist(Receptionist.register(AllocatorRelay.WITHOUT_LEASE, context.getSelf()));
-    }
-    schedule.request();
   }
 
   private void writeStatus(StatusUpdate update) {

@@ -4,21 +4,16 @@ import io.herald.allocator.allocation.Unassigned.Cause;
 import io.herald.model.config.AddressPool;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
-import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,29 +26,15 @@ final class AddressChooser {
   static final String WHERE_REQUESTED =
       "spec.loadBalancerIP or " + ServiceAnnotation.LOAD_BALANCER_IPS.key();
 
-  private static final String POOL_ANNOTATION = ServiceAnnotation.ADDRESS_POOL.key();
-
-  private static final int MAX_NAMED = 3;
+  static final String POOL_ANNOTATION = ServiceAnnotation.ADDRESS_POOL.key();
 
   private final PoolIndex pools;
-  private final Collection<Service> services;
-
-  /**
-   * For each full pool, by name, a few Services that have one of its addresses although they
-   * request neither the pool nor an address. They are named in the error message of a Service that
-   * does request the pool. The lists are cached because finding them reads all Services, and
-   * thousands of Services may wait for one pool.
-   */
-  private final Map<String, List<ServiceKey>> unaskedUsers = new HashMap<>();
-
   private final PendingPools pendingPools;
   private final AddressTable table;
   private final DynamicPoolRules dynamicPools;
   private final Set<String> namespacesOverBudget;
-  private final Map<ServiceKey, AllocatedAddresses> previousAllocations;
-
-  /** The namespace in which an operator must create pools, as messages name it. */
-  private final String poolNamespace;
+  private final FormerAddresses former;
+  private final Shortages shortages;
 
   AddressChooser(
       PoolIndex pools,
@@ -61,14 +42,23 @@ final class AddressChooser {
       AddressTable table,
       Map<ServiceKey, AllocatedAddresses> previousAllocations,
       Optional<String> namespace) {
-    poolNamespace = namespace.map(name -> "the namespace " + name).orElse("Herald's namespace");
     this.pools = pools;
-    services = snapshot.services().values();
     pendingPools = new PendingPools(snapshot);
     this.table = table;
-    this.previousAllocations = previousAllocations;
     dynamicPools = new DynamicPoolRules(table, snapshot);
     namespacesOverBudget = snapshot.overBudget().keySet();
+    former = new FormerAddresses(pools, pendingPools, table, previousAllocations);
+    shortages =
+        new Shortages(
+            pools,
+            table,
+            dynamicPools,
+            snapshot.services().values(),
+            namespace.map(name -> "the namespace " + name).orElse("Herald's namespace"));
+  }
+
+  FormerAddresses former() {
+    return former;
   }
 
   /** Returns the Services that wait for a DHCP lease, by the name of the pool. */
@@ -130,169 +120,8 @@ final class AddressChooser {
     if (request.pool().isPresent()) {
       return chooseFrom(request.pool().get(), service, request, stack);
     }
-    Optional<Choice> found = search(service, request, () -> candidatePools(service), stack);
-    if (found.isPresent()) {
-      return found.get();
-    }
-    if (pools.isEmpty()) {
-      return new Choice.None(
-          Cause.NO_POOL,
-          "no available IPs",
-          "there is no configuration with a usable pool",
-          "create an IPAddressPool and an L2Advertisement in " + poolNamespace);
-    }
-    Cause cause = shortage(service, stack);
-    if (cause == Cause.POOL_NOT_FOR_SERVICE) {
-      return noPoolFor(service);
-    }
-    String fix =
-        "add addresses to a pool that has autoAssign and allows this Service"
-            + (cause == Cause.WRONG_FAMILY
-                ? "; none has addresses of every family in the Service's spec.ipFamilies"
-                : "");
-    return new Choice.None(
-        cause, "no available IPs", fix + recordShortage(pools.automaticFor(service)));
-  }
-
-  /** Names the restriction that keeps a Service out of every pool with {@code autoAssign}. */
-  private Choice.None noPoolFor(Service service) {
-    List<AddressPool> forNamespace =
-        pools.all().stream().filter(pool -> pools.allowsNamespace(pool, service)).toList();
-    List<AddressPool> allowing =
-        forNamespace.stream().filter(pool -> pools.allows(pool, service)).toList();
-    String detail;
-    String fix;
-    if (forNamespace.isEmpty()) {
-      detail =
-          "no pool's spec.serviceAllocation allows the namespace "
-              + MetalLbFormat.quoted(service.key().namespace());
-      fix =
-          "add the namespace to spec.serviceAllocation.namespaces of a pool (%s), or create a pool for it"
-              .formatted(names(pools.all()));
-    } else if (allowing.isEmpty()) {
-      detail = "no pool's spec.serviceAllocation.serviceSelectors match this Service's labels";
-      fix =
-          "give the Service the labels that a pool selects (%s), or create a pool for it"
-              .formatted(names(forNamespace));
-    } else {
-      detail = "every pool that allows this Service has spec.autoAssign: false";
-      fix =
-          "name a pool (%s) in the annotation %s, or give it spec.autoAssign: true"
-              .formatted(names(allowing), POOL_ANNOTATION);
-    }
-    return new Choice.None(Cause.POOL_NOT_FOR_SERVICE, "no available IPs", detail, fix);
-  }
-
-  private static String names(List<AddressPool> named) {
-    return named.stream().limit(MAX_NAMED).map(AddressPool::name).collect(Collectors.joining(", "))
-        + (named.size() > MAX_NAMED ? " and others" : "");
-  }
-
-  /**
-   * Returns the pools to try for a Service that names none. Those of its previous addresses come
-   * first, even if the addresses are taken, so that it stays on the same network.
-   */
-  private Stream<AddressPool> candidatePools(Service service) {
-    Stream<AddressPool> displacedFrom =
-        takenAddresses(service).stream()
-            .flatMap(address -> pools.covering(address).stream())
-            .distinct()
-            .filter(pool -> pools.mayAllocate(pool, service, Optional.empty()));
-    return Stream.concat(
-        Stream.concat(poolsWithFormerAddress(service), displacedFrom), pools.automaticFor(service));
-  }
-
-  /** Returns whether the Service came with a record of previous addresses, as after a restore. */
-  boolean isReturning(Service service) {
-    if (service.ingress().isEmpty()) {
-      return !table.claims().former(service).isEmpty();
-    }
-    AllocatedAddresses before = previousAllocations.get(service.key());
-    return before != null && before.returning() && before.uid().equals(service.uid());
-  }
-
-  /**
-   * Returns the previous addresses of a returning Service that are in a pool, but that it cannot
-   * get back, usually because another Service or host has them.
-   */
-  Set<IpAddress> takenAddresses(Service service) {
-    if (!isReturning(service)) {
-      return Set.of();
-    }
-    return table.claims().former(service).stream()
-        .filter(address -> !table.users(address).contains(service.key()))
-        .filter(
-            address ->
-                pools
-                    .covering(address)
-                    .filter(pool -> !isAvailable(address, pool, service))
-                    .isPresent())
-        .collect(Collectors.toCollection(LinkedHashSet::new));
-  }
-
-  /** Returns whether one of the Service's previous addresses is still available. */
-  boolean canGetBack(Service service) {
-    return poolsWithFormerAddress(service).findAny().isPresent();
-  }
-
-  /**
-   * Returns the pools from which the Service may get an address, and in which one of its previous
-   * addresses is available.
-   */
-  private Stream<AddressPool> poolsWithFormerAddress(Service service) {
-    return table.claims().preferred(service).stream()
-        .flatMap(
-            address ->
-                pools
-                    .covering(address)
-                    .filter(pool -> isAvailable(address, pool, service))
-                    .filter(
-                        pool -> pools.mayAllocate(pool, service, namedPool(service, pool, address)))
-                    .stream());
-  }
-
-  /**
-   * Returns the pool that a Service asks for. A reservation counts as asking, so it needs no {@code
-   * autoAssign}.
-   */
-  private Optional<String> namedPool(Service service, AddressPool pool, IpAddress address) {
-    return Annotations.addressPool(service)
-        .or(() -> table.claims().reservedFor(address).map(named -> pool.name()));
-  }
-
-  /**
-   * Returns the addresses that a change of the pools has just taken from a Service, if it can have
-   * them back in place of those that it holds now.
-   */
-  Optional<Choice.Found> undoDisplacement(Service service, Request request, List<IpAddress> held) {
-    return table
-        .claims()
-        .displaced(service.key())
-        .filter(own -> request.addresses().isEmpty() && !held.containsAll(own))
-        .filter(
-            own ->
-                Stream.of(IpFamily.values())
-                    .allMatch(
-                        family ->
-                            AdditionalAddresses.count(own, family)
-                                == AdditionalAddresses.count(held, family)))
-        .filter(own -> pendingPools.allows(service, own, request.pool()))
-        .flatMap(
-            own ->
-                pools
-                    .owning(own)
-                    .filter(
-                        pool ->
-                            pools.allows(pool, service)
-                                && request.pool().orElse(pool.name()).equals(pool.name()))
-                    .filter(
-                        pool ->
-                            own.stream()
-                                .allMatch(
-                                    address ->
-                                        held.contains(address)
-                                            || isAvailable(address, pool, service)))
-                    .map(pool -> new Choice.Found(own, pool.name())));
+    return search(service, request, () -> former.candidatePools(service), stack)
+        .orElseGet(() -> shortages.ofAllPools(service, stack));
   }
 
   /** Returns a refusal if the address is reserved for another Service. */
@@ -308,20 +137,6 @@ final class AddressChooser {
                     "%s is reserved for %s".formatted(MetalLbFormat.quoted(address), named),
                     "ask for another address, or have an administrator remove it from the pool's annotation "
                         + AddressPool.RESERVATIONS));
-  }
-
-  private boolean isAvailable(IpAddress address, AddressPool pool, Service service) {
-    return table.isAvailable(
-        address, pool, service.key(), SharingKey.of(service), service.usedPorts());
-  }
-
-  private Cause shortage(Service service, IpStack stack) {
-    if (pools.automaticFor(service).findAny().isEmpty()) {
-      return Cause.POOL_NOT_FOR_SERVICE;
-    }
-    return pools.automaticFor(service).anyMatch(pool -> hasFamilies(pool, stack))
-        ? Cause.POOL_FULL
-        : Cause.WRONG_FAMILY;
   }
 
   static boolean hasFamilies(AddressPool pool, IpStack stack) {
@@ -365,7 +180,7 @@ final class AddressChooser {
       return overBudget(service);
     }
     return search(service, request, pools.named(pool)::stream, IpStack.of(family))
-        .orElseGet(() -> exhausted(pool, IpStack.of(family), false));
+        .orElseGet(() -> shortages.exhausted(pool, IpStack.of(family), false));
   }
 
   private Optional<Choice.None> refusal(
@@ -456,20 +271,13 @@ final class AddressChooser {
   private Choice chooseFrom(String name, Service service, Request request, IpStack stack) {
     Optional<AddressPool> pool = pools.named(name);
     if (pool.isEmpty()) {
-      return new Choice.None(
-          Cause.UNKNOWN_POOL,
-          "unknown pool " + MetalLbFormat.quoted(name),
-          "correct the annotation "
-              + POOL_ANNOTATION
-              + ", or create the pool in "
-              + poolNamespace
-              + "; pools in other namespaces are ignored");
+      return shortages.unknownPool(name);
     }
     if (!pools.allows(pool.get(), service)) {
       return incompatible(pool.get());
     }
     return search(service, request, pool::stream, stack)
-        .orElseGet(() -> exhausted(name, stack, true));
+        .orElseGet(() -> shortages.exhausted(name, stack, true));
   }
 
   /**
@@ -579,10 +387,11 @@ final class AddressChooser {
     boolean leased = family == IpFamily.IPV4 && pool.network().provides(family);
     AddressPool usable = leased ? dynamicPools.usablePart(pool, service) : pool;
     boolean displaced =
-        !leased && takenAddresses(service).stream().anyMatch(address -> address.family() == family);
+        !leased && former.taken(service).stream().anyMatch(address -> address.family() == family);
     Direction direction = displaced ? Direction.DOWN : Direction.UP;
     return table.claims().preferred(service).stream()
-        .filter(address -> address.family() == family && isAvailable(address, usable, service))
+        .filter(
+            address -> address.family() == family && table.isAvailable(address, usable, service))
         .findFirst()
         .or(
             () ->
@@ -596,96 +405,5 @@ final class AddressChooser {
         "pool " + pool.name() + " not compatible for ip assignment",
         "its spec.serviceAllocation does not allow this Service's namespace or labels",
         "let spec.serviceAllocation of that pool allow this Service, or ask for another pool or address");
-  }
-
-  /**
-   * Explains why a pool has no address.
-   *
-   * @param requested whether the Service has named the pool, so that other users of the pool are
-   *     worth naming
-   */
-  private Choice.None exhausted(String pool, IpStack stack, boolean requested) {
-    String error =
-        "no available IPs in pool " + MetalLbFormat.quoted(pool) + " for " + stack + " IPFamily";
-    String fix =
-        "add addresses to the pool's spec.addresses, or name another pool in the annotation "
-            + POOL_ANNOTATION
-            + recordShortage(pools.named(pool).stream());
-    Optional<IpFamily> missing =
-        pools
-            .named(pool)
-            .flatMap(
-                found ->
-                    Stream.of(IpFamily.values())
-                        .filter(
-                            family ->
-                                (stack == IpStack.DUAL || stack == IpStack.of(family))
-                                    && !found.has(family))
-                        .findFirst());
-    if (missing.isPresent()) {
-      return new Choice.None(
-          Cause.WRONG_FAMILY, error, "the pool has no " + missing.get() + " addresses", fix);
-    }
-    List<ServiceKey> unasked =
-        requested ? unaskedUsers.computeIfAbsent(pool, this::findUnaskedUsers) : List.of();
-    return unasked.isEmpty()
-        ? new Choice.None(Cause.POOL_FULL, error, fix)
-        : new Choice.None(
-            Cause.POOL_FULL,
-            error,
-            "Services that did not ask for this pool use it, such as "
-                + unasked.stream().map(ServiceKey::toString).collect(Collectors.joining(", ")),
-            "set spec.autoAssign: false on the pool and name another pool in the annotation "
-                + POOL_ANNOTATION
-                + " of those Services, or add addresses to the pool's spec.addresses"
-                + recordShortage(pools.named(pool).stream()));
-  }
-
-  /**
-   * Returns a few Services that have an address of the pool, although they request neither the pool
-   * nor an address.
-   */
-  private List<ServiceKey> findUnaskedUsers(String pool) {
-    return services.stream()
-        .filter(service -> Annotations.allocatedFrom(service).filter(pool::equals).isPresent())
-        .filter(
-            service ->
-                Annotations.addressPool(service).isEmpty()
-                    && Request.of(service).addresses().isEmpty())
-        .map(Service::key)
-        .sorted()
-        .limit(MAX_NAMED)
-        .toList();
-  }
-
-  /**
-   * Records that the searched pools had no address for a Service, and returns a hint to append to
-   * the error message, or an empty string. The hint explains why a pool can be exhausted although
-   * it seems to have room: a host uses one of its addresses, or the pool has reached its limit of
-   * DHCP leases.
-   */
-  private String recordShortage(Stream<AddressPool> searched) {
-    List<AddressPool> all = searched.toList();
-    all.forEach(table::recordExhausted);
-    return all.stream()
-        .flatMap(
-            pool ->
-                table
-                    .describeOccupant(pool)
-                    .or(() -> dynamicPools.limit(pool))
-                    .or(() -> describeReservations(pool))
-                    .stream())
-        .findFirst()
-        .map(text -> "; " + text)
-        .orElse("");
-  }
-
-  private static Optional<String> describeReservations(AddressPool pool) {
-    return Optional.of(pool)
-        .filter(searched -> !searched.reservations().isEmpty())
-        .map(
-            searched ->
-                "pool %s has addresses that are reserved for other Services in %s"
-                    .formatted(MetalLbFormat.quoted(pool.name()), AddressPool.RESERVATIONS));
   }
 }

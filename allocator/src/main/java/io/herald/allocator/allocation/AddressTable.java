@@ -4,6 +4,7 @@ import io.herald.model.config.AddressPool;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
+import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.snapshot.UsedPorts;
@@ -346,18 +347,6 @@ final class AddressTable {
     return Optional.empty();
   }
 
-  /**
-   * Returns whether a Service that does not have this address of the pool yet could be given it.
-   */
-  boolean isAvailable(
-      IpAddress address, AddressPool pool, ServiceKey service, SharingKey key, UsedPorts ports) {
-    return pool.contains(address)
-        && !quarantined.containsKey(address)
-        && claims.reservedFor(address).orElse(service).equals(service)
-        && !users(address).contains(service)
-        && fits(address, key, ports);
-  }
-
   private Optional<IpAddress> firstFree(AddressPool pool, IpRange range, Direction direction) {
     Cursor cursor = cursors.computeIfAbsent(new Directed<>(range, direction), Cursor::new);
     while (!cursor.exhausted
@@ -415,5 +404,25 @@ final class AddressTable {
     return quarantined.containsKey(address)
         || claims.reservedFor(address).isPresent()
         || (pool.avoidBuggyIps() && AddressPool.isBuggy(address));
+  }
+
+  /**
+   * Returns whether a Service that does not have this address of the pool yet could be given it.
+   */
+  boolean isAvailable(
+      IpAddress address, AddressPool pool, ServiceKey service, SharingKey key, UsedPorts ports) {
+    return pool.contains(address)
+        && !quarantined.containsKey(address)
+        && claims.reservedFor(address).orElse(service).equals(service)
+        && !users(address).contains(service)
+        && fits(address, key, ports);
+  }
+
+  /**
+   * Returns whether an address of the pool is available to a Service with its current sharing key
+   * and ports.
+   */
+  boolean isAvailable(IpAddress address, AddressPool pool, Service service) {
+    return isAvailable(address, pool, service.key(), SharingKey.of(service), service.usedPorts());
   }
 }

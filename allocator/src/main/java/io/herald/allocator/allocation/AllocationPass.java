@@ -1,21 +1,17 @@
 package io.herald.allocator.allocation;
 
-import io.herald.allocator.allocation.AllocationState.PublishedEvent;
 import io.herald.model.api.Event;
 import io.herald.model.api.EventReason;
-import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.Configuration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
-import io.herald.model.snapshot.Labels;
 import io.herald.model.snapshot.LastAddresses;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.model.snapshot.ServicePort;
 import io.herald.model.snapshot.UsedPorts;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +23,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,12 +44,12 @@ final class AllocationPass {
   private final AdditionalAddresses additionalAddresses;
   private final DynamicPoolChanges dynamicPoolChanges;
   private final SharingGrace grace;
+  private final ServiceChecks checks;
+  private final StatusWrites writes;
 
   private final Map<ServiceKey, AllocatedAddresses> allocations = new HashMap<>();
-  private final Map<ServiceKey, PendingWrite> pendingWrites = new HashMap<>();
   private final Set<IpAddress> adopted = new HashSet<>();
   private final Map<ServiceKey, Unassigned> unassigned = new HashMap<>();
-  private final List<StatusUpdate> writes = new ArrayList<>();
 
   /**
    * Prepares a pass.
@@ -85,6 +80,8 @@ final class AllocationPass {
     additionalAddresses = new AdditionalAddresses(chooser, events);
     dynamicPoolChanges = new DynamicPoolChanges(pools, previous, events);
     grace = new SharingGrace(previous, table, nanos);
+    checks = new ServiceChecks(table, events, unassigned::put);
+    writes = new StatusWrites(previous, settings, chooser.former(), dynamicPoolChanges, events);
   }
 
   /** Returns the Services that {@link #run} has needed but was not given. */
@@ -98,7 +95,7 @@ final class AllocationPass {
     List<Service> others = new ArrayList<>();
     for (Service service : services) {
       if (!service.loadBalancer()) {
-        clearFormerLoadBalancer(service);
+        writes.clearFormerLoadBalancer(service);
       } else if (Allocation.isOurs(service, settings.loadBalancerClass())) {
         managedServices.add(dynamicPoolChanges.renumber(ManagedService.of(service, previous)));
       } else {
@@ -109,14 +106,15 @@ final class AllocationPass {
     table.keepForLast(
         formerAddresses(managedServices), Node.addressesOf(snapshot.nodes().values()).keySet());
     decide(services, managedServices, others);
-    managedServices.forEach(this::warnOfOversizedFields);
-    managedServices.forEach(this::updateStatus);
+    managedServices.forEach(checks::warnOfOversizedFields);
+    managedServices.forEach(
+        managed -> writes.updateStatus(managed, allocations.get(managed.key())));
     AllocationState next =
         new AllocationState(
-            allocations, pendingWrites, events.published(), foreignAddresses.announced());
+            allocations, writes.pending(), events.published(), foreignAddresses.announced());
     return new AllocationResult(
         next,
-        writes,
+        writes.started(),
         events.events(),
         next.held(),
         adopted,
@@ -173,8 +171,8 @@ final class AllocationPass {
     for (ManagedService managed : services) {
       if (managed.priority() == ManagedService.Priority.IN_FLIGHT) {
         keepInFlight(managed);
-      } else if (stack(managed).isPresent()) {
-        warnOfSurplusAddresses(managed);
+      } else if (checks.stack(managed).isPresent()) {
+        checks.warnOfSurplusAddresses(managed);
         grace
             .defer(managed, before -> mayKeepAlone(managed, before))
             .ifPresentOrElse(
@@ -231,7 +229,9 @@ final class AllocationPass {
     Map<Boolean, List<ManagedService>> returning =
         waiting.stream()
             .filter(managed -> !managed.isSpecific())
-            .collect(Collectors.partitioningBy(managed -> chooser.canGetBack(managed.service())));
+            .collect(
+                Collectors.partitioningBy(
+                    managed -> chooser.former().canGetBack(managed.service())));
     returning.get(true).forEach(this::allocate);
     returning.get(false).forEach(this::allocate);
     all.stream()
@@ -252,7 +252,7 @@ final class AllocationPass {
     hold(managed, new Choice.Found(all, allocated.pool()));
     for (IpAddress address : managed.current()) {
       if (all.contains(address) && !allocated.addresses().contains(address)) {
-        warnOfOccupant(managed, address);
+        checks.warnOfOccupant(managed, address);
         if (managed.priority() == ManagedService.Priority.STATUS) {
           adopted.add(address);
         }
@@ -294,6 +294,7 @@ final class AllocationPass {
    */
   private void undoDisplacement(ManagedService managed) {
     chooser
+        .former()
         .undoDisplacement(
             managed.service(), managed.request(), allocations.get(managed.key()).addresses())
         .ifPresent(found -> hold(managed, found));
@@ -320,52 +321,9 @@ final class AllocationPass {
         });
   }
 
-  /**
-   * Removes the addresses from the status of a Service that is no longer of type LoadBalancer, if
-   * Herald may have allocated them.
-   */
-  private void clearFormerLoadBalancer(Service service) {
-    boolean wasOurs = Annotations.allocatedFrom(service).isPresent();
-    boolean mayBeOurs = settings.loadBalancerClass().isEmpty();
-    if (wasOurs || (mayBeOurs && !service.ingress().isEmpty())) {
-      write(service, List.of(), Optional.empty());
-    }
-  }
-
-  /**
-   * Publishes a warning if the Service has more labels or ports than Herald reads. The Service
-   * keeps its addresses.
-   */
-  private void warnOfOversizedFields(ManagedService managed) {
-    Service service = managed.service();
-    if (service.omissions().overBudget()) {
-      // Herald has read this Service only in part, because its namespace exceeds its memory limit.
-      // One event on the namespace reports that for all of its Services.
-      return;
-    }
-    if (service.omissions().labels()) {
-      warn(
-          managed,
-          EventReason.SERVICE_NOT_READ,
-          ("metadata.labels has more than %d labels or %d characters, too many to read: the Service"
-                  + " keeps the address that it has, but gets no new one from a pool with serviceSelectors;"
-                  + " remove some labels")
-              .formatted(Labels.MAX_LABELS, Labels.MAX_CHARACTERS));
-    }
-    if (service.omissions().ports()) {
-      warn(
-          managed,
-          EventReason.SERVICE_NOT_READ,
-          ("spec.ports has more than %d ports, too many to compare: the Service keeps the address"
-                  + " that it has, but no further Service can share it; use fewer ports")
-              .formatted(ServicePort.MAX_PORTS));
-    }
-  }
-
   private void keepInFlight(ManagedService managed) {
     Service service = managed.service();
-    PendingWrite pending = previous.pendingWrites().get(managed.key());
-    pendingWrites.put(managed.key(), pending);
+    PendingWrite pending = writes.keepPending(managed.key());
     events.keepPublished(service);
     pending.pool().ifPresent(pool -> hold(managed, new Choice.Found(pending.ingress(), pool)));
   }
@@ -388,62 +346,6 @@ final class AllocationPass {
     return request.pool().map(allocated.pool()::equals).orElse(true)
         && allocated.addresses().containsAll(request.addresses())
         && chooser.mayKeepAlone(managed.service(), allocated.addresses(), allocated.pool());
-  }
-
-  /**
-   * Returns the IP families of the Service's cluster IPs, for which it needs addresses. If the
-   * cluster IPs are missing or unsuitable, records why the Service gets no address and returns
-   * empty.
-   */
-  private Optional<IpStack> stack(ManagedService managed) {
-    Service service = managed.service();
-    List<IpAddress> clusterIps = service.clusterIps();
-    if (clusterIps.isEmpty()) {
-      unassigned.put(
-          managed.key(),
-          new Unassigned(
-              Unassigned.Cause.IMPOSSIBLE_REQUEST,
-              "spec.clusterIP",
-              "the Service has no cluster IP",
-              "create the Service again without spec.clusterIP, so that the cluster assigns one"));
-      return Optional.empty();
-    }
-    if (service.ipFamilyPolicy() == IpFamilyPolicy.REQUIRE_DUAL_STACK && clusterIps.size() < 2) {
-      refuse(
-          managed,
-          EventReason.NOT_ENOUGH_CLUSTER_IPS,
-          new Unassigned(
-              Unassigned.Cause.WRONG_FAMILY,
-              "spec.ipFamilyPolicy",
-              "Service requires dual stack but not enough clusterips "
-                  + MetalLbFormat.plain(clusterIps),
-              "set spec.ipFamilyPolicy to PreferDualStack, or give the cluster addresses of both families"));
-      return Optional.empty();
-    }
-    Optional<IpStack> stack = IpStack.of(clusterIps);
-    if (stack.isEmpty()) {
-      String error =
-          "Failed to retrieve ClusterIPs IPFamily for %s: %s"
-              .formatted(MetalLbFormat.quoted(clusterIps), IpStack.problem(clusterIps));
-      refuse(
-          managed,
-          EventReason.NO_CLUSTER_IPS_IP_FAMILY,
-          new Unassigned(
-              Unassigned.Cause.IMPOSSIBLE_REQUEST,
-              "spec.clusterIPs",
-              error,
-              "create the Service again with at most one address of each family in spec.clusterIPs"));
-    }
-    return stack;
-  }
-
-  /**
-   * Records why a Service gets no address, and publishes a warning event. The event has exactly
-   * MetalLB's error text, because users' alerts match on it.
-   */
-  private void refuse(ManagedService managed, EventReason reason, Unassigned why) {
-    warn(managed, reason, why.error());
-    unassigned.put(managed.key(), why);
   }
 
   /**
@@ -479,39 +381,16 @@ final class AllocationPass {
     Choice.Found found = (Choice.Found) choice;
     Request request = managed.request();
     if (request.problem().isPresent()) {
-      reportInvalid(managed, request.problem().get());
+      checks.reportInvalid(managed, request.problem().get());
     } else if (!meetsRequest(managed, found)) {
       return false;
     }
     hold(managed, found);
-    current.forEach(address -> warnOfOccupant(managed, address));
+    current.forEach(address -> checks.warnOfOccupant(managed, address));
     if (managed.priority() == ManagedService.Priority.STATUS) {
       adopted.addAll(found.addresses());
     }
     return true;
-  }
-
-  /** Publishes a warning if an address that the Service keeps is also on an interface of a node. */
-  private void warnOfOccupant(ManagedService managed, IpAddress address) {
-    Optional<Occupant> occupant = table.occupant(address);
-    if (occupant.isEmpty()) {
-      return;
-    }
-    String occupied = table.describeOccupant(address).orElseThrow();
-    if (occupant.get().secondaryAddress()) {
-      warn(
-          managed,
-          EventReason.ADDRESS_CONFLICT,
-          occupied
-              + " as well: some program has put it on an interface; the Service keeps it; remove it from that interface or from the pool");
-    } else {
-      warn(
-          managed,
-          EventReason.NODE_ADDRESS_IN_USE,
-          occupied
-              + " as its own address; the Service keeps it, but no other node can take it"
-              + " over; for failover, give the Service an address that no node has");
-    }
   }
 
   private boolean meetsRequest(ManagedService managed, Choice.Found found) {
@@ -522,23 +401,6 @@ final class AllocationPass {
             || (isIndependentIpv6(managed, request.addresses())
                 && found.addresses().containsAll(request.addresses()))
             || new HashSet<>(request.addresses()).equals(new HashSet<>(found.addresses())));
-  }
-
-  /**
-   * Publishes MetalLB's warning if a Service's status has several addresses of one IP family,
-   * although the Service does not request them with {@code herald.io/addresses}.
-   */
-  private void warnOfSurplusAddresses(ManagedService managed) {
-    List<IpAddress> current = managed.current();
-    if (managed.priority() == ManagedService.Priority.STATUS
-        && !AdditionalAddresses.areRequestedBy(managed.service())
-        && IpStack.of(current).isEmpty()) {
-      warn(
-          managed,
-          EventReason.NO_LB_IPS_IP_FAMILY,
-          "Failed to retrieve LBIPs IPFamily for %s: %s"
-              .formatted(MetalLbFormat.quoted(current), IpStack.problem(current)));
-    }
   }
 
   private boolean hasRightFamilies(ManagedService managed) {
@@ -611,21 +473,11 @@ final class AllocationPass {
     }
   }
 
-  /**
-   * Publishes a warning that the Service's request for addresses is invalid, and returns the
-   * reason. A Service that has an address keeps it.
-   */
-  private Unassigned reportInvalid(ManagedService managed, Choice.None problem) {
-    Unassigned why = Unassigned.of(managed.service(), problem);
-    warn(managed, EventReason.LOAD_BALANCER_FAILED, why.toString());
-    return why;
-  }
-
   private void allocate(ManagedService managed) {
     Service service = managed.service();
     Optional<Choice.None> problem = managed.request().problem();
     if (problem.isPresent()) {
-      unassigned.put(managed.key(), reportInvalid(managed, problem.get()));
+      unassigned.put(managed.key(), checks.reportInvalid(managed, problem.get()));
       return;
     }
     IpStack stack = IpStack.of(service.clusterIps()).orElseThrow();
@@ -647,7 +499,7 @@ final class AllocationPass {
       if (none.waits()) {
         events.waiting(service, why);
       } else {
-        warn(managed, EventReason.ALLOCATION_FAILED, message);
+        events.warn(managed.service(), EventReason.ALLOCATION_FAILED, message);
       }
       unassigned.put(managed.key(), why);
     } else {
@@ -661,126 +513,10 @@ final class AllocationPass {
     Service service = managed.service();
     AllocatedAddresses allocated =
         AllocatedAddresses.of(
-            service, found.addresses(), found.pool(), chooser.isReturning(service));
+            service, found.addresses(), found.pool(), chooser.former().isReturning(service));
     allocations.put(managed.key(), allocated);
     for (IpAddress address : found.addresses()) {
       table.reserve(address, managed.key(), allocated.sharing(), service.usedPorts());
     }
-  }
-
-  /**
-   * Adds a status write to the result if the Service's status differs from the addresses that this
-   * allocation pass has decided on, and publishes the events that depend on that outcome.
-   */
-  private void updateStatus(ManagedService managed) {
-    AllocatedAddresses allocated = allocations.get(managed.key());
-    // Do not write the Service's status while an earlier write is under way. Also do not write it
-    // while the Service is allowed to conflict with others that share its address. A Service with a
-    // pending write wins conflicts, so it would take the address from the others.
-    if (managed.priority() == ManagedService.Priority.IN_FLIGHT
-        || (allocated != null && allocated.deferredAt().isPresent())) {
-      return;
-    }
-    Service service = managed.service();
-    boolean written =
-        allocated == null
-            ? write(service, List.of(), Optional.empty())
-            : write(service, allocated.addresses(), Optional.of(allocated.pool()));
-    warnOfDeprecated(service, written);
-    if (allocated != null) {
-      if (!dynamicPoolChanges.report(service, allocated)
-          && !warnOfLostAddresses(managed, allocated)) {
-        warnOfReplacedAddresses(managed, allocated.addresses());
-      }
-    }
-  }
-
-  /** Publishes a warning if new addresses replace some of those in a Service's status. */
-  private void warnOfReplacedAddresses(ManagedService managed, List<IpAddress> addresses) {
-    List<IpAddress> before = managed.service().ingress();
-    List<IpAddress> lost = before.stream().filter(old -> !addresses.contains(old)).toList();
-    List<IpAddress> gained = addresses.stream().filter(next -> !before.contains(next)).toList();
-    if (!lost.isEmpty() && !gained.isEmpty()) {
-      warn(
-          managed,
-          EventReason.ADDRESS_RENUMBERED,
-          "the Service gets %s in place of %s; update the DNS records and firewall rules that name it"
-              .formatted(MetalLbFormat.quoted(gained), MetalLbFormat.quoted(lost)));
-    }
-  }
-
-  /**
-   * Publishes a warning if a returning Service gets other addresses than its previous ones, without
-   * having asked for them. The write of the new addresses replaces the record of the old ones. The
-   * warning is published once, even if that write has to be repeated. Returns whether there is such
-   * a warning.
-   */
-  private boolean warnOfLostAddresses(ManagedService managed, AllocatedAddresses allocated) {
-    Service service = managed.service();
-    List<IpAddress> addresses = allocated.addresses();
-    if (!allocated.returning()
-        || managed.isSpecific()
-        || service.ingress().containsAll(addresses)) {
-      return false;
-    }
-    Set<IpAddress> taken = chooser.takenAddresses(service);
-    // Warn of a previous address that is in no pool, such as a DHCP lease of another cluster, only
-    // when the Service gets a new one. If the status still has it, other events report its loss.
-    Predicate<IpAddress> replaced =
-        old ->
-            service.ingress().isEmpty() && AdditionalAddresses.count(addresses, old.family()) > 0;
-    List<IpAddress> lost =
-        table.claims().former(service).stream()
-            .filter(old -> !addresses.contains(old) && (taken.contains(old) || replaced.test(old)))
-            .limit(AdditionalAddresses.MAX_ADDRESSES * 2L)
-            .toList();
-    if (!lost.isEmpty()) {
-      warn(
-          managed,
-          EventReason.ADDRESS_RENUMBERED,
-          ("the Service gets %s, because its previous IP %s is in use or in none of its pools;"
-                  + " update the DNS records and firewall rules that name it")
-              .formatted(MetalLbFormat.quoted(addresses), MetalLbFormat.quoted(lost)));
-    }
-    return !lost.isEmpty();
-  }
-
-  /**
-   * Adds a status write to the result and returns true, unless the status is up to date or another
-   * write is under way.
-   */
-  private boolean write(Service service, List<IpAddress> ingress, Optional<String> pool) {
-    StatusUpdate update = new StatusUpdate(service, ingress, pool);
-    PendingWrite intended = PendingWrite.of(update);
-    if (intended.isShownBy(service)) {
-      return false;
-    }
-    PendingWrite pending = previous.pendingWrites().get(service.key());
-    if (pending != null && pending.isInFlight(service)) {
-      pendingWrites.put(service.key(), pending);
-      return false;
-    }
-    pendingWrites.put(service.key(), intended);
-    writes.add(update);
-    return true;
-  }
-
-  /** Warns about deprecated annotations when the status is first written, as MetalLB does. */
-  private void warnOfDeprecated(Service service, boolean written) {
-    for (String key : service.annotations().keySet()) {
-      if (Annotations.isDeprecated(key)) {
-        String message = "Service uses deprecated annotation " + key;
-        if (written
-            || events.wasPublished(
-                service, new PublishedEvent(EventReason.DEPRECATED_ANNOTATION.label(), message))) {
-          events.persistent(
-              service, Event.Type.WARNING, EventReason.DEPRECATED_ANNOTATION, message);
-        }
-      }
-    }
-  }
-
-  private void warn(ManagedService managed, EventReason reason, String message) {
-    events.persistent(managed.service(), Event.Type.WARNING, reason, message);
   }
 }

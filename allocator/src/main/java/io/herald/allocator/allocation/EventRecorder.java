@@ -114,4 +114,9 @@ final class EventRecorder {
   private void publish(Service service, Event.Type type, EventReason reason, String message) {
     events.add(new Event(service.ref(), type, reason, message, Event.ALLOCATOR, node));
   }
+
+  /** Publishes a warning as {@link #persistent} does. */
+  void warn(Service service, EventReason reason, String message) {
+    persistent(service, Event.Type.WARNING, reason, message);
+  }
 }
