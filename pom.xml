@@ -6,7 +6,7 @@
 
   <groupId>io.herald</groupId>
   <artifactId>herald</artifactId>
-  <version>0.8.0-SNAPSHOT</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Herald</name>
   <description>A load balancer for bare-metal Kubernetes</description>

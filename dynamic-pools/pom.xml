@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.herald</groupId>
     <artifactId>herald</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.9.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>herald-dynamic-pools</artifactId>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.herald</groupId>
     <artifactId>herald</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.9.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>herald-image</artifactId>
@@ -73,7 +73,7 @@
               </from>
               <to>
                 <!-- The image gets the name that manifests/ uses, and a second tag with this build's version. -->
-                <image>herald:0.8.0</image>
+                <image>herald:0.9.0</image>
                 <tags>
                   <tag>${release.version}</tag>
                 </tags>

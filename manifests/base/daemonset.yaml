@@ -63,7 +63,7 @@ spec:
       terminationGracePeriodSeconds: 180
       containers:
         - name: speaker
-          image: herald:0.8.0
+          image: herald:0.9.0
           imagePullPolicy: IfNotPresent
           args: [speaker]
           env:

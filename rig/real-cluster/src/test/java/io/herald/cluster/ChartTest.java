@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("tools")
 final class ChartTest {
   private static final String FOLDER = Checkout.file("rig/real-cluster/target").toString();
-  private static final String FILE = FOLDER + "/herald-0.8.0.tgz";
+  private static final String FILE = FOLDER + "/herald-0.9.0.tgz";
   private static Kubectl helm;
 
   @BeforeAll
@@ -293,7 +293,7 @@ final class ChartTest {
       delimiter = '|',
       textBlock =
           """
-      speaker.image.repository=r.example:5000/herald | DaemonSet | containers/0/image | "r.example:5000/herald:0.8.0"
+      speaker.image.repository=r.example:5000/herald | DaemonSet | containers/0/image | "r.example:5000/herald:0.9.0"
       speaker.image.tag=1.2.3 | DaemonSet | containers/0/image | "herald:1.2.3"
       speaker.image.pullPolicy=Always | DaemonSet | containers/0/imagePullPolicy | "Always"
       speaker.resources.limits.memory=1Gi | DaemonSet | containers/0/resources | {"limits":{"memory":"1Gi"},"requests":{"cpu":"200m","memory":"160Mi"}}
@@ -366,7 +366,7 @@ final class ChartTest {
     var images =
         made.stream().flatMap(object -> object.findValuesAsText("image").stream()).toList();
     var built = Json.YAML.readTree(base.toFile()).findValuesAsText("image").get(0);
-    assertThat(built).startsWith("herald:0.8.0-");
+    assertThat(built).startsWith("herald:0.9.0-");
     assertThat(images).containsOnly(built, "herald-frr:10.3-1");
     assertThat(file).endsWith("/" + built.replace(':', '-') + ".tgz");
   }

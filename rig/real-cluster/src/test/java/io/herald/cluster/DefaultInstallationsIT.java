@@ -22,8 +22,8 @@ class DefaultInstallationsIT extends TrafficFixture {
   private static final List<String> WAYS =
       List.of(
           "kubectl apply -f target/release/herald.yaml",
-          "bin/install --image herald:0.8.0",
-          "helm install herald target/release/herald-0.8.0.tgz -n herald-system --take-ownership");
+          "bin/install --image herald:0.9.0",
+          "helm install herald target/release/herald-0.9.0.tgz -n herald-system --take-ownership");
 
   private final Path folder;
 
@@ -36,7 +36,7 @@ class DefaultInstallationsIT extends TrafficFixture {
   void everyWay_storesTheSameObjects_andKeepsConnectionsInASilenceAndADrain() {
     Prerequisites.require(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
     var clone = Terminal.inCopy(cluster, folder.resolve("clone")).withHelm().onClient();
-    clone.succeed("bin/release 0.8.0 --built --to target/release");
+    clone.succeed("bin/release 0.9.0 --built --to target/release");
     var installations = new ArrayList<Map<String, JsonNode>>();
     try {
       for (var way : WAYS) {

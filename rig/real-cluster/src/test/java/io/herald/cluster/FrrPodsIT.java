@@ -95,7 +95,7 @@ class FrrPodsIT {
       cluster.skipUpdateTrials();
       herald.kubectl(OWN + "rollout restart daemonset/speaker");
       herald.awaitSpeakers();
-      herald.kubectl(OWN + "set image daemonset/speaker speaker=herald:0.8.0");
+      herald.kubectl(OWN + "set image daemonset/speaker speaker=herald:0.9.0");
       herald.awaitSpeakers();
       cluster.machine(cluster.nodes().get(0)).killSpeaker();
       workload.awaitSpeakers();

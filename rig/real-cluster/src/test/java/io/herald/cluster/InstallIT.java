@@ -49,7 +49,7 @@ class InstallIT {
       cp -r '%s' target/
       sed -i 's/image: herald:.*/image: herald:1.2.3/' target/manifests/base/daemonset.yaml
       echo '{"architecture":"amd64"}' >config.json
-      for image in herald:0.8.0 herald-frr:10.3-1; do
+      for image in herald:0.9.0 herald-frr:10.3-1; do
         echo '[{"RepoTags":["'$image'"]}]' >manifest.json
         tar -cf image/target/${image%%:*}-image.tar config.json manifest.json
       done
@@ -186,7 +186,7 @@ class InstallIT {
     assertThat(succeed("bin/load --built --ssh k3s,root@two"))
         .containsSubsequence(
             "ssh k3s", "k3s ctr --namespace k8s.io images import -", "ssh root@two")
-        .contains("[\"localhost/herald:1.2.3\",\"herald:0.8.0\"]");
+        .contains("[\"localhost/herald:1.2.3\",\"herald:0.9.0\"]");
     assertThat(succeed("bin/load --built --kind test"))
         .contains("kind load image-archive --name test ");
     assertThat(succeed("bin/load --built --registry registry.invalid:5000/team/ --insecure"))
@@ -544,7 +544,7 @@ class InstallIT {
 
     assertThat(fail(1, "bin/install"))
         .contains("herald-system/speaker was installed in another way");
-    assertThat(kubectl(IMAGES)).isEqualTo("herald:0.8.0");
+    assertThat(kubectl(IMAGES)).isEqualTo("herald:0.9.0");
     succeed("bin/install --force");
     assertThat(kubectl(IMAGES)).isEqualTo("registry.invalid/herald:1.2.3");
   }

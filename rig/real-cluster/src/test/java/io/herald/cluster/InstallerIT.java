@@ -26,7 +26,7 @@ class InstallerIT {
   private static final String OWN = "kubectl -n herald-system ";
 
   /** The built image's second name. Switching between its names replaces every speaker. */
-  private static final String OTHER_NAME = " --image herald:0.8.0";
+  private static final String OTHER_NAME = " --image herald:0.9.0";
 
   /** An image that the nodes have, and whose container cannot start a speaker. */
   private static final String BAD_IMAGE = " --image localhost/box:1";
@@ -120,7 +120,7 @@ class InstallerIT {
     assertThat(terminal.succeed("bin/herald undo")).contains("discards", "box:1");
     terminal.succeed("bin/install --no-node-rules" + OTHER_NAME);
 
-    assertEdited("herald:0.8.0");
+    assertEdited("herald:0.9.0");
     assertThat(terminal.succeed("bin/installed-overlay").strip()).isEqualTo("base");
   }
 
@@ -139,7 +139,7 @@ class InstallerIT {
         assertThat(result.output()).containsPattern("interrupted: .*(nothing was changed|again)");
 
         assertThat(terminal.succeed(install)).contains("Herald is ready");
-        assertThat(pods().contains("\"herald:0.8.0\"")).isEqualTo(i % 2 == 0);
+        assertThat(pods().contains("\"herald:0.9.0\"")).isEqualTo(i % 2 == 0);
       }
       assertUnbroken(clients);
     }

@@ -57,7 +57,7 @@ class ToolsIT {
     var client = herald.cluster().clientHost().namespace();
 
     assertThat(TestProcess.of(client.inside(line)).timeout(Duration.ofMinutes(10)).run().orThrow())
-        .contains("service-1: 192.168.1.21", "herald:0.8.0");
+        .contains("service-1: 192.168.1.21", "herald:0.9.0");
   }
 
   @Test
