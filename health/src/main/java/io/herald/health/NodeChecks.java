@@ -13,6 +13,7 @@ import io.herald.health.forwarding.Topology;
 import io.herald.health.liveness.ForwardingResult;
 import io.herald.health.probe.KubeProxyHealth.Answers;
 import io.herald.health.probe.ServiceClient;
+import io.herald.health.probe.SocketTranslation;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.NodeView;
@@ -68,6 +69,8 @@ public final class NodeChecks {
   private record KubeProxyChecked(Answers answers) implements Command {}
 
   private record Connected(boolean accepted) implements Command {}
+
+  private record TranslationTested(Optional<Boolean> translated) implements Command {}
 
   private enum Timer implements Command {
     TICK,
@@ -204,6 +207,7 @@ public final class NodeChecks {
         .onMessage(NodesChanged.class, this::onNodes)
         .onMessage(Connected.class, this::onConnected)
         .onMessage(KubeProxyChecked.class, this::onKubeProxyChecked)
+        .onMessage(TranslationTested.class, this::onTranslationTested)
         .onMessageEquals(Timer.CHECK_KUBE_PROXY, this::checkKubeProxy)
         .onMessage(TestService.class, this::onTestService)
         .onMessageEquals(Timer.TEST_TICK, this::onTestTick)
@@ -294,7 +298,20 @@ public final class NodeChecks {
     return publish();
   }
 
+  private Behavior<Command> onTranslationTested(TranslationTested tested) {
+    check.translationTested(tested.translated(), System.nanoTime());
+    return Behaviors.same();
+  }
+
+  private void testTranslation(ProbeTarget service) {
+    context.pipeToSelf(
+        SocketTranslation.test(service),
+        (translated, failure) ->
+            new TranslationTested(failure == null ? translated : Optional.empty()));
+  }
+
   private Behavior<Command> publish() {
+    check.startTranslationTest(System.nanoTime()).ifPresent(this::testTranslation);
     List<ProbeTarget> services = check.startConnection(System.nanoTime());
     if (!services.isEmpty()) {
       // Treat a local error, such as a lack of sockets, as a success. It confirms no suspicion.
@@ -309,6 +326,7 @@ public final class NodeChecks {
           .addKeyValue("result", next.report().result())
           .addKeyValue("failure", next.failure().map(NodeFailure::describe).orElse("none"))
           .addKeyValue("kubeProxy", next.report().kubeProxy())
+          .addKeyValue("dataPlane", next.report().dataPlane())
           .addKeyValue("cilium", next.report().cilium())
           .addKeyValue("servedElsewhere", next.report().servedElsewhere())
           .addKeyValue("silentPaths", next.report().silentPaths())

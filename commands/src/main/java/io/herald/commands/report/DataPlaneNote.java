@@ -28,7 +28,7 @@ public final class DataPlaneNote {
   private static final String UNUSED_KUBE_PROXY =
       "none of the probes from %s come back, so Cilium probably translates the Services although kube-proxy runs. Therefore "
           + HARM
-          + ". Remove kube-proxy and restart the speakers, or set Cilium's kubeProxyReplacement to false (docs/cilium.md).";
+          + ". The speakers normally adapt to that within six minutes. If this note stays, remove kube-proxy, or set Cilium's kubeProxyReplacement to false (docs/cilium.md).";
 
   private static final String PROGRAM_IS_BYPASSED =
       "none of the probes from %s come back, so "

@@ -1,5 +1,6 @@
 package io.herald.health.forwarding;
 
+import io.herald.health.forwarding.CiliumTakeover.Probes;
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
 import io.herald.health.liveness.ForwardingResult;
@@ -55,6 +56,7 @@ public final class ForwardingCheck {
   private final FailureProof proof;
   private final UnansweredServices unanswered;
   private final SilentServices silent;
+  private final CiliumTakeover takeover = new CiliumTakeover();
   private Topology topology;
 
   /**
@@ -158,9 +160,13 @@ public final class ForwardingCheck {
    * is down while others are healthy ranks last for addresses that it does not own yet.
    */
   public void kubeProxyChecked(ProxyAnswer answer, long now) {
+    boolean absent =
+        answer == ProxyAnswer.ONLY_EBPF
+            && kubeProxyRanAt.filter(at -> now - at < RESTART_TIME.toNanos()).isEmpty();
     // Cilium's own health port closes or hangs with its agent, while its programs keep forwarding.
     boolean ciliumAlone =
-        answer == ProxyAnswer.CILIUM_ALONE
+        takeover.decide(answer, absent, probesOfKubeProxy(), now)
+            || answer == ProxyAnswer.CILIUM_ALONE
             || (dataPlane == DataPlane.CILIUM
                 && (answer == ProxyAnswer.RUNS || answer == ProxyAnswer.ONLY_EBPF));
     dataPlane = ciliumAlone ? DataPlane.CILIUM : answer.dataPlane();
@@ -171,15 +177,33 @@ public final class ForwardingCheck {
     if (healthy || answer == ProxyAnswer.RUNS) {
       kubeProxyRanAt = Optional.of(now);
     }
-    if (ciliumAlone
-        || (answer == ProxyAnswer.ONLY_EBPF
-            && kubeProxyRanAt.filter(at -> now - at < RESTART_TIME.toNanos()).isEmpty())) {
+    if (ciliumAlone || absent) {
       kubeProxy = KubeProxy.ABSENT;
     } else if (healthy || kubeProxyMissed) {
       kubeProxy = healthy ? KubeProxy.HEALTHY : KubeProxy.DOWN;
     }
     kubeProxyMissed = !healthy;
     kubeProxyWasHealthy |= healthy;
+  }
+
+  private Probes probesOfKubeProxy() {
+    if (DataPlane.tracksConnections(topology.self(), topology.reports())) {
+      return Probes.RETURNED;
+    }
+    return verdict.canBeProbed() ? Probes.MISSING : Probes.IMPOSSIBLE;
+  }
+
+  /**
+   * Returns the API server's Service if this node should test now whether Cilium translates a
+   * connection to it. The caller must pass the result to {@link #translationTested}.
+   */
+  public Optional<ProbeTarget> startTranslationTest(long now) {
+    return topology.plannedApiServer().filter(unused -> takeover.startTest(now));
+  }
+
+  /** Records the result of that test, which is empty if the connection failed. */
+  public void translationTested(Optional<Boolean> translated, long now) {
+    takeover.tested(translated, now);
   }
 
   /**

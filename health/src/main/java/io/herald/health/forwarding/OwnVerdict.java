@@ -283,7 +283,21 @@ final class OwnVerdict {
                         .anyMatch(path -> Subject.of(path).equals(subject)));
   }
 
+  /** Returns whether another speaker is in a position to probe this node. */
+  boolean canBeProbed() {
+    return apiServerSubjects().anyMatch(subject -> !assignedProbers(subject).isEmpty());
+  }
+
+  /** Leaves out the speakers that skip the Service, whose silence would look like a success. */
   private List<String> probers(Subject subject) {
+    boolean apiServer =
+        topology.apiServer().filter(api -> api.address().equals(subject.address())).isPresent();
+    return assignedProbers(subject).stream()
+        .filter(prober -> !apiServer || topology.probesApiServer(prober))
+        .toList();
+  }
+
+  private List<String> assignedProbers(Subject subject) {
     return topology
         .link(topology.self(), subject.link())
         .map(link -> topology.probers(topology.self(), link, subject.address().family()))

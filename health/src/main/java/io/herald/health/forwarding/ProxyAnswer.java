@@ -49,6 +49,11 @@ public enum ProxyAnswer {
     return this == HEALTHY || this == CALICO_HEALTHY || this == CILIUM_HEALTHY;
   }
 
+  /** Returns whether the node has Cilium, which may or may not replace kube-proxy. */
+  boolean leavesCiliumOpen() {
+    return dataPlane() == DataPlane.CILIUM_AND_KUBE_PROXY;
+  }
+
   DataPlane dataPlane() {
     return switch (this) {
       case HEALTHY, NONE -> DataPlane.KUBE_PROXY;

@@ -89,6 +89,16 @@ public record Topology(
     return targets().stream().filter(ProbeTarget::apiServer).findFirst();
   }
 
+  /** Returns the API server's Service, even if this speaker does not probe it. */
+  Optional<ProbeTarget> plannedApiServer() {
+    return plan.probeTargets().stream().filter(ProbeTarget::apiServer).findFirst();
+  }
+
+  /** Returns whether a speaker probes the API server's Service through other nodes. */
+  boolean probesApiServer(String speaker) {
+    return DataPlane.of(speaker, reports).allows(DataPlane.Feature.NODE_FORWARDING_CHECK);
+  }
+
   boolean isForwardedByAll(IpAddress address) {
     return plan.probeTargets().stream()
         .anyMatch(target -> target.address().equals(address) && target.nodes().isEmpty());

@@ -297,6 +297,14 @@ final class SimulatedLan {
     return this;
   }
 
+  /** Has Cilium translate a node's own connections, whenever its speaker tests that. */
+  void translatesSockets(String name) {
+    ForwardingCheck check = speakers.get(name).check;
+    check
+        .startTranslationTest(now)
+        .ifPresent(service -> check.translationTested(Optional.of(true), now));
+  }
+
   void stopSpeaker(String name) {
     speakers.remove(name);
     speakers.values().forEach(other -> other.hear(name));

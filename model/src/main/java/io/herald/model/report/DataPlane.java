@@ -18,8 +18,8 @@ public enum DataPlane {
   CILIUM("Cilium without kube-proxy"),
 
   /**
-   * Both Cilium and kube-proxy run on the node. Cilium might still translate a Service's packets
-   * first, but the probes of the node rules then do not return, and Herald promises nothing that
+   * Both Cilium and kube-proxy run on the node, and kube-proxy is not known to be unused. If it is
+   * unused after all, the probes of the node rules do not return, and Herald promises nothing that
    * those probes have not confirmed.
    */
   CILIUM_AND_KUBE_PROXY("Cilium beside kube-proxy");
