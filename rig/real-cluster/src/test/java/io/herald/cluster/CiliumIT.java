@@ -558,20 +558,14 @@ class CiliumIT {
       }
     }
 
-    /** Without the permission, only the probes of the node rules show who forwards the Services. */
     @Test
     @Order(4)
-    void ciliumTakesOverWhileKubeProxyStillRuns_noFirewallIsBlamed() {
+    void ciliumTakesOverWhileKubeProxyStillRuns_theProgramKeepsTheConnections() {
       herald.clean();
       herald.uninstall();
       cilium.set("kubeProxyReplacement=true");
       installAndServe();
-      assertThat(assertHealthy()).containsOnlyOnce("Note:").contains("Cilium without kube-proxy");
-
-      herald.kubectl(
-          "patch clusterrole herald-speaker --type=json -p [{\"op\":\"remove\",\"path\":\"/rules/4\"}]");
-      herald.replaceSpeakers();
-
+      workload.awaitRings();
       assertThat(assertHealthy())
           .containsOnlyOnce("Note:")
           .contains("Cilium")
@@ -579,8 +573,8 @@ class CiliumIT {
       settle();
       try (var connections = open(Target.Policy.Cluster)) {
         assertThat(move(CLUSTER_ADDRESS, b, connections))
-            .startsWith("all broke")
-            .contains("cuts the open connections");
+            .startsWith("none broke")
+            .contains("connections survive");
       }
     }
   }
