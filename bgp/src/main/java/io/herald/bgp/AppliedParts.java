@@ -117,7 +117,9 @@ final class AppliedParts {
 
   /**
    * Returns whether FRR already has this neighbor with the desired settings, and only its
-   * {@linkplain OwnershipMarkers ownership marker} is missing. FRR's stored configuration may have such neighbors, as after an interrupted update. Adding the marker then avoids a reset of the session.
+   * {@linkplain OwnershipMarkers ownership marker} is missing. FRR's stored configuration may have
+   * such neighbors, as after an interrupted update. Adding the marker then avoids a reset of the
+   * session.
    */
   boolean lacksOnlyMarker(Part part) {
     Part known = part.kind() == Kind.NEIGHBOR ? parts.get(part.key()) : null;

@@ -217,7 +217,8 @@ final class PeerRendering {
   }
 
   /**
-   * Returns the neighbor as Herald would read it from FRR if it had no {@linkplain OwnershipMarkers ownership marker}. The checksum is then the one in the neighbor's description.
+   * Returns the neighbor as Herald would read it from FRR if it had no {@linkplain OwnershipMarkers
+   * ownership marker}. The checksum is then the one in the neighbor's description.
    */
   static Part withoutMarker(Part neighbor) {
     String description = neighbor.lines().get(neighbor.lines().size() - 1);

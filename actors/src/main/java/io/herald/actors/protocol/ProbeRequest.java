@@ -18,8 +18,8 @@ public record ProbeRequest(
 
   /**
    * The receptionist key under which speakers register the actor that handles a {@link
-   * ProbeRequest}. The
-   * key contains the full name of this class, so the class must not be moved or renamed.
+   * ProbeRequest}. The key contains the full name of this class, so the class must not be moved or
+   * renamed.
    */
   public static final ServiceKey<ProbeRequest> PROBERS =
       ServiceKey.create(ProbeRequest.class, "address-probers");

@@ -1,6 +1,5 @@
 package io.herald.actors.serialization;
 
-import io.herald.actors.serialization.proto.SpeakerReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ExtendedActorSystem;
@@ -11,6 +10,7 @@ import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.protocol.TakeoverCommand;
+import io.herald.actors.serialization.proto.SpeakerReport;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeList;
@@ -122,7 +122,8 @@ class ReleasedMessagesTest {
     var released = SpeakerReport.parseFrom(bytes("SpeakerReport"));
     var written = ProtoMapping.toProto(ProtoMapping.fromProto(released));
 
-    assertThat(written.toBuilder().clearChecks().build()).isEqualTo(released.toBuilder().clearChecks().build());
+    assertThat(written.toBuilder().clearChecks().build())
+        .isEqualTo(released.toBuilder().clearChecks().build());
     String mode = "4801";
     assertThat(HexFormat.of().formatHex(written.getChecks().toByteArray()))
         .isEqualTo(HexFormat.of().formatHex(released.getChecks().toByteArray()).replace(mode, ""));

@@ -20,8 +20,8 @@ import java.util.Set;
  * <p>The address is probed with ARP or NDP in <em>rounds</em>, each from up to three interfaces of
  * nodes. The host counts as gone when an interface that has received its answers before gets none
  * in two rounds in a row. Silence on any other interface means nothing, because that interface may
- * be on another network segment. A speaker that is cut off or late reports
- * nothing, and the quarantine then lasts its full time. Not thread-safe.
+ * be on another network segment. A speaker that is cut off or late reports nothing, and the
+ * quarantine then lasts its full time. Not thread-safe.
  */
 final class QuarantinedAddress {
 

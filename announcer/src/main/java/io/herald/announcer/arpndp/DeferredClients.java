@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * Records the broadcast and multicast requests that this node leaves unanswered while it is being
  * drained, because the address's next owner should answer new clients. If a client repeats its
- * request, it got no reply, and this node has to answer after all. That happens if the next owner does not answer, or the client cannot reach it. The oldest record is evicted first.
+ * request, it got no reply, and this node has to answer after all. That happens if the next owner
+ * does not answer, or the client cannot reach it. The oldest record is evicted first.
  */
 final class DeferredClients {
 

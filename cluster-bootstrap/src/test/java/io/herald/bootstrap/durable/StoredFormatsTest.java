@@ -188,9 +188,7 @@ class StoredFormatsTest {
                     ADDRESS,
                     443,
                     Set.of("n1", "n2"),
-                    format >= 10
-                        ? ProbeTarget.Role.WITNESS
-                        : ProbeTarget.Role.EXAMINED)));
+                    format >= 10 ? ProbeTarget.Role.WITNESS : ProbeTarget.Role.EXAMINED)));
 
     Assignment assignment = plan.assignment(ADDRESS).orElseThrow();
     assertThat(assignment.services())

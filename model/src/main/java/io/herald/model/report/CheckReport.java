@@ -48,9 +48,7 @@ public record CheckReport(
    * Services.
    */
   public enum Result {
-    /**
-     * The forwarding check is turned off on the speaker.
-     */
+    /** The forwarding check is turned off on the speaker. */
     NOT_RUN,
     /** The forwarding check has started, but its first probes have no result yet. */
     PENDING,
@@ -78,9 +76,7 @@ public record CheckReport(
      */
     DOWN,
 
-    /**
-     * The node runs no kube-proxy, because Cilium replaces it.
-     */
+    /** The node runs no kube-proxy, because Cilium replaces it. */
     ABSENT;
 
     /**

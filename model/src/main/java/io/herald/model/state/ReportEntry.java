@@ -95,7 +95,8 @@ public record ReportEntry(
   }
 
   /**
-   * Returns the result of the forwarding check and the state of kube-proxy. Absent values give {@code NOT_RUN} and {@code UNKNOWN}.
+   * Returns the result of the forwarding check and the state of kube-proxy. Absent values give
+   * {@code NOT_RUN} and {@code UNKNOWN}.
    */
   public CheckReport checks() {
     return new CheckReport(

@@ -16,9 +16,9 @@ import java.util.Set;
  *
  * <p>The allocator asks for the wide search for {@link #SETTLING_TIME} after an address's table
  * entry changes, and for {@link #UNRECORDED_LIFETIME} after connections may have been opened on
- * nodes that their buckets do not list. That happens when {@code
- * sessionAffinity} changes, when spreading is turned on for a BGP address, and when a bucket's list
- * is full. The speakers also search widely by themselves while a listed node is unreachable.
+ * nodes that their buckets do not list. That happens when {@code sessionAffinity} changes, when
+ * spreading is turned on for a BGP address, and when a bucket's list is full. The speakers also
+ * search widely by themselves while a listed node is unreachable.
  */
 final class SearchWidth {
   /**

@@ -23,9 +23,7 @@ record SpeakerPart(Kind kind, Optional<String> name) {
     BGP_SESSION("BGPPeer"),
     NODE_RULES("the node rules"),
     RULE_FEATURES("a feature of the node rules"),
-    /**
-     * The rules that are loaded only in a failure. 
-     */
+    /** The rules that are loaded only in a failure. */
     FAILOVER_RULES("the node rules for a failover"),
     ALLOCATOR("the allocator"),
     PERMISSIONS("the allocator's permissions");
