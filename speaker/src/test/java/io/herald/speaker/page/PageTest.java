@@ -11,6 +11,7 @@ import io.herald.speaker.SpeakerThread;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.testing.Loopback;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -234,15 +235,18 @@ class PageTest {
   void startingSpeaker_leavesTheLastData_andThePageGivesItsAge() {
     say(first, StateSection.READY, "false");
     say(first, StateSection.SPEAKER, "{\"node\": \"node-1\", \"justStarted\": true}");
-    say(first, StateSection.PLAN, "{}");
-
     await()
         .until(
             () ->
                 String.valueOf(browser.run("return document.querySelector('#failure').textContent"))
                     .contains("this speaker is starting"));
+    // The plan changes last, so that no answer combines an empty plan with a ready speaker.
+    say(first, StateSection.PLAN, "{}");
+
     assertThat(browser.text("#age")).containsPattern("its data is \\d+ s old");
-    assertThat(browser.text("#summary")).isEqualTo("2 nodes, 3 addresses; node-2 allocates");
+    await()
+        .during(Duration.ofSeconds(3))
+        .until(() -> browser.text("#summary").equals("2 nodes, 3 addresses; node-2 allocates"));
   }
 
   @Test

@@ -1,9 +1,13 @@
 package io.herald.speaker.page;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.herald.model.json.Records;
+import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.view.PageFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,6 +24,8 @@ import java.util.stream.IntStream;
  */
 final class ScriptedCluster implements AutoCloseable {
   /** The index of the only IPv6 address. */
+  private static final String REASON = "the pool that the Service asks for does not exist";
+
   private static final int IPV6_INDEX = 2000;
 
   private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -146,12 +152,17 @@ final class ScriptedCluster implements AutoCloseable {
     state.put("downNodes", failed ? List.of(name(0)) : List.of());
     if (node == nodes - 1) {
       state.put("allocator", allocator());
+      state.put("problems", pending.stream().map(ScriptedCluster::noAddress).toList());
     }
     return state;
   }
 
+  private static JsonElement noAddress(String service) {
+    return Records.write(
+        Problem.error(ProblemCode.NO_ADDRESS, "Service " + service, "no address: " + REASON, ""));
+  }
+
   private Map<String, Object> allocator() {
-    String reason = "the pool that the Service asks for does not exist";
     var pool =
         Map.of(
             "pool", "small",
@@ -164,7 +175,7 @@ final class ScriptedCluster implements AutoCloseable {
         "pools", List.of(),
         "ranges", List.of(pool),
         "unassigned",
-            pending.stream().map(name -> Map.of("service", name, "reason", reason)).toList());
+            pending.stream().map(name -> Map.of("service", name, "reason", REASON)).toList());
   }
 
   private void sendData(HttpExchange request) throws IOException {

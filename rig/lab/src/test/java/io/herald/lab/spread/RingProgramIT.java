@@ -4,6 +4,8 @@ import static io.herald.lab.spread.SpreadNetwork.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.jna.Function;
+import com.sun.jna.Platform;
 import io.herald.datapath.connections.ConnectionRules;
 import io.herald.datapath.connections.routing.PathProbe;
 import io.herald.datapath.connections.script.ProgramMaps;
@@ -105,9 +107,11 @@ class RingProgramIT {
         new Nft(host.inside(hasDup ? List.of("nft") : List.of("sh", "-c", WITHOUT_DUP, "nft")));
     var started =
         host.call(
-            () ->
-                ConnectionRules.start(
-                    node, nft, folder, () -> probes -> send(node, probes), TIMEOUT));
+            () -> {
+              keepOnlyTheSpeakersCapabilities();
+              return ConnectionRules.start(
+                  node, nft, folder, () -> probes -> send(node, probes), TIMEOUT);
+            });
     started.updateReports(
         network.names().stream().collect(Collectors.toMap(name -> name, this::report)));
     var owner = List.of(new Candidate("a", LinkSelection.ALL));
@@ -121,6 +125,21 @@ class RingProgramIT {
     started.updatePlan(Plan.of(new PlanVersion(1, 1), assignments, List.of()));
     started.updateTable(List.of());
     rules.put(node, started);
+  }
+
+  /**
+   * Leaves this thread, and those that it starts, NET_ADMIN, NET_RAW and BPF. The verifier is
+   * stricter with these than with all of root's. A program that the thread runs gets all again.
+   */
+  private static void keepOnlyTheSpeakersCapabilities() {
+    int capset = Platform.isARM() ? 91 : 126;
+    int[] version3ForThisThread = {0x20080522, 0};
+    int[] effectivePermittedAndInheritable = {0x3000, 0x3000, 0, 0x80, 0x80, 0};
+    var syscall = Function.getFunction(Platform.C_LIBRARY_NAME, "syscall");
+    assertThat(
+            syscall.invokeInt(
+                new Object[] {capset, version3ForThisThread, effectivePermittedAndInheritable}))
+        .isZero();
   }
 
   private void send(String node, List<PathProbe> probes) {
