@@ -38,7 +38,7 @@ class NodeChecksTest {
       """;
   private static final String WRITES =
       """
-      "apiWrites": [{"refused": %s, "message": "webhook \\"policy\\" failed", "fix": "check it"}]
+      "problems": [{"code": "%s", "severity": "%s", "subject": "n2", "message": "webhook \\"policy\\" failed", "fix": "check it"}]
       """;
   private static final String ANNOUNCES = "\"announced\": [{\"address\": \"192.168.1.210\"}]";
   private static final String ALLOCATES = "\"allocator\": {\"holding\": true}";
@@ -144,7 +144,7 @@ class NodeChecksTest {
     says(
         "n2",
         "\"allocator\": {\"holding\": false, \"planning\": true}",
-        WRITES.formatted(true),
+        WRITES.formatted("WritesRefused", "error"),
         ANNOUNCES,
         PLAN.formatted("n2"));
 
@@ -160,7 +160,12 @@ class NodeChecksTest {
   @Test
   void writesAreSlow_doctorOnlyWarns() throws IOException {
     says("n1", PLAN.formatted("n2"));
-    says("n2", ALLOCATES, WRITES.formatted(false), ANNOUNCES, PLAN.formatted("n2"));
+    says(
+        "n2",
+        ALLOCATES,
+        WRITES.formatted("WritesSlow", "degraded"),
+        ANNOUNCES,
+        PLAN.formatted("n2"));
 
     assertThat(herald("doctor")).as(out).isZero();
     assertThat(out).contains("n2: webhook \"policy\" failed");

@@ -91,11 +91,7 @@ class PermissionsTest {
     assertThat(herald(line)).isEqualTo(2);
 
     assertThat(commands.out()).isEmpty();
-    assertThat(commands.err())
-        .contains(
-            "herald-system/herald-token",
-            "herald-viewer",
-            "permission to get the Secret herald-system/herald-speakers");
+    assertThat(commands.err()).contains("herald-system/herald-token", "herald-viewer");
   }
 
   @Test

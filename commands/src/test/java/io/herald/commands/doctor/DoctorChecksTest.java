@@ -6,7 +6,9 @@ import com.google.gson.JsonObject;
 import io.herald.commands.Scene;
 import io.herald.commands.client.ScrapedMetrics;
 import io.herald.model.json.Json;
+import io.herald.model.json.Records;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.view.SpeakerPod;
 import io.herald.view.SpeakerView;
 import io.herald.view.Speakers;
@@ -84,7 +86,13 @@ public class DoctorChecksTest {
             "^2 nodes have no speaker.*Local",
             "TCP 7946"),
         Arguments.of(
-            evidence(N1, Scene.view("n2", "\"wire\": [{\"message\": \"m\", \"fix\": \"f\"}]")),
+            evidence(
+                N1,
+                Scene.view(
+                    "n2",
+                    "\"problems\": "
+                        + Records.write(
+                            List.of(Problem.error(ProblemCode.RULES_FAILED, "n2", "m", "f"))))),
             "^m$",
             "^f$"),
         Arguments.of(

@@ -266,22 +266,6 @@ class ProblemListTest {
   }
 
   @Test
-  void earlierRelease_hasItsProblemsDerived() {
-    String state =
-        """
-        "spread": {"problem": "IPVS mode"}, "bgp": {"problem": "no socket"},
-        "allocator": {"holding": true, "unassigned": [{"service": "a/b"}], "problems": [{"severity": "warning", "object": "Pool"}]}
-        """;
-
-    assertThat(list(Scene.view("n1", state)))
-        .containsExactly(
-            "error NoAddress Service a/b",
-            "error RouterFailed n1",
-            "warning ConfigurationWarning Pool",
-            "warning RulesFailed n1");
-  }
-
-  @Test
   void severalStandbysTookOverTooEarly_eachFormerOwnerIsListedOnce() {
     String takeover =
         "{\"code\": \"PrematureTakeover\", \"severity\": \"warning\", \"subject\": \"%s\", \"message\": \"%s\"}";

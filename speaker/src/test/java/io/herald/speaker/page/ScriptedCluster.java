@@ -1,7 +1,6 @@
 package io.herald.speaker.page;
 
 import com.google.gson.Gson;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -152,14 +151,16 @@ final class ScriptedCluster implements AutoCloseable {
     state.put("downNodes", failed ? List.of(name(0)) : List.of());
     if (node == nodes - 1) {
       state.put("allocator", allocator());
-      state.put("problems", pending.stream().map(ScriptedCluster::noAddress).toList());
+      state.put(
+          "problems",
+          Records.write(
+              Problem.summarize(pending.stream().map(ScriptedCluster::noAddress).toList())));
     }
     return state;
   }
 
-  private static JsonElement noAddress(String service) {
-    return Records.write(
-        Problem.error(ProblemCode.NO_ADDRESS, "Service " + service, "no address: " + REASON, ""));
+  private static Problem noAddress(String service) {
+    return Problem.error(ProblemCode.NO_ADDRESS, "Service " + service, "no address: " + REASON, "");
   }
 
   private Map<String, Object> allocator() {
