@@ -30,6 +30,7 @@ final class ManifestFiles {
    */
   private static final List<String> OTHERS =
       List.of(
+          "samples/ingress",
           "overlays",
           "dead-endpoints/right-in-metallb-system",
           "monitoring",

@@ -28,6 +28,7 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.testing.NeedsRoot;
+import io.herald.model.testing.TestProcess;
 import io.herald.packets.frame.Endpoint;
 import io.herald.packets.frame.TcpSegment;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class RingProgramIT {
   @BeforeEach
   void mount() throws Exception {
     Files.createDirectories(fileSystem);
-    run("mount", "-t", "bpf", "bpf", fileSystem.toString());
+    TestProcess.of("mount", "-t", "bpf", "bpf", fileSystem.toString()).run().orThrow();
     network.announce("a");
   }
 
@@ -84,12 +85,8 @@ class RingProgramIT {
   void stop() throws Exception {
     try (network) {
       rules.values().forEach(ConnectionRules::stopAndDelete);
-      run("umount", "--lazy", fileSystem.toString());
+      TestProcess.of("umount", "--lazy", fileSystem.toString()).run().orThrow();
     }
-  }
-
-  private static void run(String... command) throws Exception {
-    assertThat(new ProcessBuilder(command).start().waitFor()).as(command[0]).isZero();
   }
 
   private void startAll() {
