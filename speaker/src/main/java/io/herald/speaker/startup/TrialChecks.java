@@ -311,7 +311,12 @@ public final class TrialChecks {
   }
 
   private static PartState ofFailures(List<StateDocument.Failure> failures) {
-    return PartState.of(failures.stream().map(StateDocument.Failure::message).findFirst());
+    // A feature that needs kube-proxy is a limit of the node, and no fault of the update.
+    return PartState.of(
+        failures.stream()
+            .filter(failure -> !failure.error().equals(KubeProxy.REPLACED))
+            .map(StateDocument.Failure::message)
+            .findFirst());
   }
 
   /**

@@ -206,6 +206,18 @@ class TrialFaultsTest {
         .isEqualTo(fails);
   }
 
+  @ParameterizedTest
+  @CsvSource({"an eBPF data plane replaces kube-proxy, 0", "out of memory, 1"})
+  void featureEndsWhileTheProgramRuns_stopsTheUpdate_unlessItNeedsKubeProxy(
+      String error, int faults) {
+    String state =
+        "{rings: {enabled: true}, rules: {failures: [{purpose: 'skip dead pods', error: '%s'}]}}";
+    var own = TrialChecks.ofState(Json.parse(state.formatted(error)));
+
+    assertThat(compare(own, Map.of(pod("n", "old", true), withRings(""))).ofRevision())
+        .hasSize(faults);
+  }
+
   private static Map<SpeakerPart, PartState> withRings(String problem) {
     String state = "{rings: {enabled: true, problem: '%s'}}".formatted(problem);
     return TrialChecks.ofState(Json.parse(state));
