@@ -11,7 +11,6 @@ import io.herald.speaker.SpeakerThread;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.testing.Loopback;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -235,18 +234,17 @@ class PageTest {
   void startingSpeaker_leavesTheLastData_andThePageGivesItsAge() {
     say(first, StateSection.READY, "false");
     say(first, StateSection.SPEAKER, "{\"node\": \"node-1\", \"justStarted\": true}");
+    // The plan changes last, so that no answer combines an empty plan with a ready speaker.
+    await().until(() -> browser.line("#cards").contains("node-1 not ready"));
+    say(first, StateSection.PLAN, "{}");
+
     await()
         .until(
             () ->
                 String.valueOf(browser.run("return document.querySelector('#failure').textContent"))
                     .contains("this speaker is starting"));
-    // The plan changes last, so that no answer combines an empty plan with a ready speaker.
-    say(first, StateSection.PLAN, "{}");
-
     assertThat(browser.text("#age")).containsPattern("its data is \\d+ s old");
-    await()
-        .during(Duration.ofSeconds(3))
-        .until(() -> browser.text("#summary").equals("2 nodes, 3 addresses; node-2 allocates"));
+    assertThat(browser.text("#summary")).isEqualTo("2 nodes, 3 addresses; node-2 allocates");
   }
 
   @Test
