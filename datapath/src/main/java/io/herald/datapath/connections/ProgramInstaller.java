@@ -82,6 +82,15 @@ final class ProgramInstaller implements AutoCloseable {
     }
   }
 
+  /** Returns whether this or an earlier speaker has attached the program to an interface. */
+  static boolean isAttached(Path folder) {
+    try {
+      return !links(folder).isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** Detaches the program of this or an earlier speaker, and deletes its maps. */
   static void remove(Path folder) throws IOException {
     if (Files.exists(folder)) {
@@ -170,6 +179,7 @@ final class ProgramInstaller implements AutoCloseable {
     Set<Path> links = new HashSet<>();
     for (Device device : devices) {
       if (IngressProgram.hasXdp(device.index())) {
+        detachAllBut(folder, Set.of());
         throw new IOException(
             "the eBPF program cannot run before the XDP program of " + device.name());
       }
@@ -180,12 +190,18 @@ final class ProgramInstaller implements AutoCloseable {
     detachAllBut(folder, links);
   }
 
-  private static void detachAllBut(Path folder, Set<Path> links) throws IOException {
-    for (Path file : files(folder)) {
-      if (file.getFileName().toString().startsWith(LINK) && !links.contains(file)) {
-        IngressProgram.detach(file);
+  private static void detachAllBut(Path folder, Set<Path> kept) throws IOException {
+    for (Path link : links(folder)) {
+      if (!kept.contains(link)) {
+        IngressProgram.detach(link);
       }
     }
+  }
+
+  private static List<Path> links(Path folder) throws IOException {
+    return files(folder).stream()
+        .filter(file -> file.getFileName().toString().startsWith(LINK))
+        .toList();
   }
 
   private static List<Path> files(Path folder) throws IOException {

@@ -13,13 +13,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the rings with the eBPF program while nftables cannot. If the program cannot run either, it
- * is removed, and the node behaves like one without rings until the next attempt. Not thread-safe;
- * times are those of {@link System#nanoTime}.
+ * Runs the rings with the eBPF program while nftables cannot. If this speaker cannot run the
+ * program either, the node reports no rings until the next attempt. Not thread-safe; the clock must
+ * be that of {@link System#nanoTime}, which the program reads too.
  */
 final class ProgramRings implements RingKernel {
   private static final Logger log = LoggerFactory.getLogger(ProgramRings.class);
@@ -32,38 +33,39 @@ final class ProgramRings implements RingKernel {
   static final Duration LINGER = Duration.ofMinutes(1);
 
   private final Path folder;
+  private final LongSupplier clock;
   private Optional<ProgramInstaller> installer = Optional.empty();
   private String problem = "";
   private long failedAt;
   private long neededAt;
-  private int consecutiveFailures;
 
   /** Creates an instance that pins the program in a folder at the root of a BPF file system. */
-  ProgramRings(Path folder, long now) {
+  ProgramRings(Path folder, LongSupplier clock) {
     this.folder = folder;
-    neededAt = now;
+    this.clock = clock;
+    markNeeded();
   }
 
   /** Records that nftables cannot run the rings on this node. */
-  void markNeeded(long now) {
-    neededAt = now;
+  void markNeeded() {
+    neededAt = clock.getAsLong();
   }
 
   /** Returns whether the kernel has a program that was needed within {@link #LINGER}. */
-  boolean lingers(long now) {
-    return now - neededAt < LINGER.toNanos() && Files.exists(folder);
+  boolean lingers() {
+    return clock.getAsLong() - neededAt < LINGER.toNanos() && Files.exists(folder);
   }
 
   /** Loads the program unless it is loaded or has failed recently. */
-  void load(long now) {
+  void load() {
     if (installer.isEmpty()
-        && (problem.isEmpty() || now - failedAt >= Reconciler.RETRY_INTERVAL.toNanos())) {
+        && (problem.isEmpty()
+            || clock.getAsLong() - failedAt >= Reconciler.RETRY_INTERVAL.toNanos())) {
       try {
         installer = Optional.of(ProgramInstaller.load(folder));
-        problem = "";
         log.info("loaded the eBPF program that passes packets between nodes");
       } catch (IOException e) {
-        fail(e, now);
+        suspend(e);
       }
     }
   }
@@ -72,12 +74,9 @@ final class ProgramRings implements RingKernel {
     return installer.isPresent();
   }
 
-  /** Returns whether the program is attached to the interfaces of some ring. */
-  boolean hasRings() {
-    return installer
-        .flatMap(ProgramInstaller::installed)
-        .filter(target -> target.layout().hasRings())
-        .isPresent();
+  /** Returns whether the loaded program has reached a target, and so has a {@link #layout}. */
+  boolean isInstalled() {
+    return installer.flatMap(ProgramInstaller::installed).isPresent();
   }
 
   /** Returns why the program is needed but cannot run, or an empty string. */
@@ -86,17 +85,9 @@ final class ProgramRings implements RingKernel {
   }
 
   /** Brings the loaded program to a target. */
-  void step(Target target, long now) {
-    try {
-      installer.orElseThrow().step(target, now);
-      consecutiveFailures = 0;
-    } catch (IOException e) {
-      // A single failure is usually that of an interface that has just been removed.
-      log.debug("cannot change the eBPF program", e);
-      if (++consecutiveFailures >= Reconciler.MAX_FAILURES) {
-        fail(e, now);
-      }
-    }
+  void step(Target target) throws IOException {
+    installer.orElseThrow().step(target, clock.getAsLong());
+    problem = "";
   }
 
   /**
@@ -126,7 +117,7 @@ final class ProgramRings implements RingKernel {
   public Set<MacAddress> returned(Device device, IpFamily family, Duration within)
       throws IOException {
     ProgramInstaller current = installer.orElseThrow();
-    long since = System.nanoTime() - within.toNanos();
+    long since = clock.getAsLong() - within.toNanos();
     Set<MacAddress> returned = new HashSet<>();
     for (Target.Peer peer : current.installed().orElseThrow().peers().keySet()) {
       if (peer.device().equals(device)
@@ -141,22 +132,37 @@ final class ProgramRings implements RingKernel {
   /** Removes the program of this or an earlier speaker from the kernel. */
   void remove() {
     problem = "";
+    close();
+    delete();
+  }
+
+  /**
+   * Stops maintaining the program until the next attempt. A program that is attached stays until
+   * its lease ends, because it keeps the connections of moved addresses alive.
+   */
+  void suspend(IOException cause) {
+    String reason = String.valueOf(cause.getMessage());
+    if (!reason.equals(problem)) {
+      log.atInfo().addKeyValue("reason", reason).log("this speaker cannot run the eBPF program");
+    }
+    problem = reason;
+    failedAt = clock.getAsLong();
+    close();
+    if (!ProgramInstaller.isAttached(folder)) {
+      delete();
+    }
+  }
+
+  private void close() {
     installer.ifPresent(ProgramInstaller::close);
     installer = Optional.empty();
+  }
+
+  private void delete() {
     try {
       ProgramInstaller.remove(folder);
     } catch (IOException e) {
       log.debug("cannot remove the eBPF program, which stops acting by itself", e);
     }
-  }
-
-  private void fail(IOException cause, long now) {
-    String reason = String.valueOf(cause.getMessage());
-    if (!reason.equals(problem)) {
-      log.atInfo().addKeyValue("reason", reason).log("this node runs without the eBPF program");
-    }
-    remove();
-    problem = reason;
-    failedAt = now;
   }
 }

@@ -224,7 +224,7 @@ final class Reconciler {
     this.dupMayBeLoadable = dupMayBeLoadable;
     this.clock = clock;
     installer = new Installer(nft);
-    program = new ProgramRings(programFolder, clock.getAsLong());
+    program = new ProgramRings(programFolder, clock);
     pathProber = new PathProber(nft, senders.get(), clock);
     ringProber = new RingProber(silentNodeTimeout, senders.get(), clock);
     LocalView view = LocalView.of(node, silentNodeTimeout);
@@ -258,9 +258,9 @@ final class Reconciler {
    */
   RingStatus ringStatus() {
     String problem =
-        program.isLoaded()
-            ? ""
-            : state.problem() + (program.problem().isEmpty() ? "" : "; " + program.problem());
+        !program.problem().isEmpty()
+            ? state.problem() + "; " + program.problem()
+            : program.isLoaded() ? "" : state.problem();
     return hasRings()
         ? new RingStatus(problem, ringProber.reports(), ringProber.blocked())
         : new RingStatus(problem, List.of(), List.of());
@@ -270,10 +270,22 @@ final class Reconciler {
     return state instanceof Loading || state instanceof Ready;
   }
 
+  /** Returns whether nftables or the eBPF program can pass packets. */
+  private boolean canPass() {
+    return isSupported() || program.isLoaded();
+  }
+
+  /** Returns the part of the kernel that runs this node's rings, if there are any. */
+  private Optional<RingKernel> ringKernel() {
+    Optional<RingKernel> rings =
+        isSupported()
+            ? activeRuleset().map(NftRings::new)
+            : program.isInstalled() ? Optional.of(program) : Optional.empty();
+    return rings.filter(running -> running.layout().hasRings());
+  }
+
   private boolean hasRings() {
-    return isSupported()
-        ? activeRuleset().filter(active -> active.layout().hasRings()).isPresent()
-        : program.hasRings();
+    return ringKernel().isPresent();
   }
 
   /**
@@ -286,9 +298,7 @@ final class Reconciler {
             && observed.inputs().table().filter(List::isEmpty).isPresent()
             && consecutiveFailures == 0
             && status().settled();
-    long pause =
-        (idle || !(isSupported() || program.isLoaded()) ? RETRY_INTERVAL : ROUND_INTERVAL)
-            .toNanos();
+    long pause = (idle || !canPass() ? RETRY_INTERVAL : ROUND_INTERVAL).toNanos();
     return hasRings() && consecutiveFailures == 0 ? Math.min(pause, ringProber.dueIn()) : pause;
   }
 
@@ -300,13 +310,10 @@ final class Reconciler {
   boolean reconcile(Inputs next) throws InterruptedException {
     long now = clock.getAsLong();
     checkSupport(next.reports(), now);
-    chooseKernel(now);
+    chooseKernel();
     observe(withTable(next, now), now);
-    if (!(isSupported() || program.isLoaded()) || goal.isEmpty()) {
+    if (!canPass() || goal.isEmpty()) {
       return false;
-    }
-    if (program.isLoaded()) {
-      return runProgram(goal.get().target(), next, now);
     }
     try {
       boolean reached = install(goal.get(), next.reports(), now);
@@ -318,18 +325,28 @@ final class Reconciler {
       }
       return ringChanged || !reached;
     } catch (IOException e) {
-      log.atDebug().setCause(e).log("cannot change the node rules");
-      // Check the nftables tables and read the interfaces again in the next round, because the
-      // likely cause is that a table or a port of a bridge has been deleted.
-      installer.checkSoon();
-      hostReadAt = OptionalLong.empty();
-      if (activeRuleset().isEmpty()) {
-        state = new Loading();
-      }
-      if (++consecutiveFailures >= MAX_FAILURES) {
-        suspend(new Unsupported(Kernel.explain(e, nft), now));
-      }
+      countFailure(e, now);
       return false;
+    }
+  }
+
+  /** Prepares the next attempt after a round has failed, or gives up if several have. */
+  private void countFailure(IOException cause, long now) throws InterruptedException {
+    log.atDebug().setCause(cause).log("cannot change the node rules");
+    // Check the nftables tables and read the interfaces again in the next round, because the likely
+    // cause is that a table or an interface has been deleted.
+    installer.checkSoon();
+    hostReadAt = OptionalLong.empty();
+    if (isSupported() && activeRuleset().isEmpty()) {
+      state = new Loading();
+    }
+    if (++consecutiveFailures < MAX_FAILURES) {
+      return;
+    }
+    if (isSupported()) {
+      suspend(new Unsupported(Kernel.explain(cause, nft), now));
+    } else {
+      program.suspend(cause);
     }
   }
 
@@ -339,38 +356,29 @@ final class Reconciler {
   }
 
   /** Loads the eBPF program if nftables cannot pass packets, and removes it if nftables can. */
-  private void chooseKernel(long now) {
+  private void chooseKernel() {
     boolean wasLoaded = program.isLoaded();
     if (state instanceof WithoutKubeProxy || state.problem().equals(NodeProblems.NO_DUP_MODULE)) {
-      program.load(now);
+      program.load();
     } else if (isSupported()) {
       program.remove();
     }
     if (program.isLoaded() != wasLoaded) {
       ringProber.restart();
-    }
-  }
-
-  private boolean runProgram(Target target, Inputs next, long now) {
-    program.step(target, now);
-    try {
-      return probeRings(next);
-    } catch (IOException e) {
-      log.debug("cannot read the probes of the eBPF program", e);
-      return false;
+      consecutiveFailures = 0;
     }
   }
 
   private void checkSupport(Map<String, SpeakerReport> reports, long now)
       throws InterruptedException {
     if (DataPlane.of(node, reports).replacesKubeProxy()) {
-      program.markNeeded(now);
+      program.markNeeded();
       suspend(new WithoutKubeProxy());
     } else if (state instanceof Unchecked
-        || (state instanceof WithoutKubeProxy && !program.lingers(now))
+        || (state instanceof WithoutKubeProxy && !program.lingers())
         || (state instanceof Unsupported last && now - last.since() >= RETRY_INTERVAL.toNanos())) {
       String problem = Kernel.problem(nft, Ruleset.sample());
-      if (problem.isEmpty() && program.lingers(now)) {
+      if (problem.isEmpty() && program.lingers()) {
         suspend(new WithoutKubeProxy());
       } else if (problem.isEmpty()) {
         state = new Ready(Set.of());
@@ -417,11 +425,8 @@ final class Reconciler {
   private boolean probeRings(Inputs next) throws IOException {
     SpeakerReport own = next.reports().get(node);
     List<Link> links = own == null ? List.of() : own.links();
-    return hasRings()
-        && ringProber.probe(
-            isSupported() ? new NftRings(activeRuleset().orElseThrow()) : program,
-            next.nodes(),
-            links);
+    Optional<RingKernel> rings = ringKernel();
+    return rings.isPresent() && ringProber.probe(rings.get(), next.nodes(), links);
   }
 
   private boolean isTrusted(SpeakerReport own, LocalView.LinkFamily path, Ring.Peer peer) {
@@ -517,12 +522,16 @@ final class Reconciler {
   }
 
   /**
-   * Applies the next nftables transaction toward the desired state, and returns true if none was
+   * Applies the next transaction toward the desired state, and returns true if no further one is
    * needed. In that case, the method also sends the probes for spread addresses that are due.
    */
   private boolean install(Goal current, Map<String, SpeakerReport> reports, long now)
       throws IOException, InterruptedException {
     Target target = current.target();
+    if (program.isLoaded()) {
+      program.step(target);
+      return true;
+    }
     if (!installer.step(target, now)) {
       if (activeRuleset().isEmpty()) {
         state = new Loading();

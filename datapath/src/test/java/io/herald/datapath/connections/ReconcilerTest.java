@@ -17,6 +17,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.state.NodeProblems;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The data path's states, with a clock and an nft that the test controls. */
 class ReconcilerTest {
@@ -48,17 +51,20 @@ class ReconcilerTest {
   private String probeListing = ARRIVED + SEARCHED;
   private Optional<List<SpreadAddress>> table = Optional.of(ThreeNodes.addresses(120, true));
   private NodeStatus statusOfB = NodeStatus.UP;
-  private final Reconciler reconciler =
-      new Reconciler(
-          "a",
-          FakeNft.running(this::nft),
-          Path.of("/nonexistent/herald"),
-          () -> HostState.PLAIN,
-          () -> tcpLoose,
-          () -> false,
-          () -> probes -> {},
-          ThreeNodes.TIMEOUT,
-          () -> now);
+  private Reconciler reconciler = start(Path.of("/nonexistent/herald"));
+
+  private Reconciler start(Path programFolder) {
+    return new Reconciler(
+        "a",
+        FakeNft.running(this::nft),
+        programFolder,
+        () -> HostState.PLAIN,
+        () -> tcpLoose,
+        () -> false,
+        () -> probes -> {},
+        ThreeNodes.TIMEOUT,
+        () -> now);
+  }
 
   private String nft(String script, String... arguments) throws IOException {
     now += latency.toNanos();
@@ -177,6 +183,18 @@ class ReconcilerTest {
     tables.clear();
     assertThat(rounds(100)).isEqualTo(Outcome.UNSUPPORTED);
     assertThat(reconciler.status().problem()).matches(NodeProblems::isFault);
+  }
+
+  @Test
+  @Tag("io")
+  void earlierSpeakersProgram_staysForAMinute_becauseCiliumMayNotBeKnownYet(@TempDir Path folder)
+      throws IOException, InterruptedException {
+    Files.createFile(folder.resolve("link-2"));
+    reconciler = start(folder);
+
+    assertThat(rounds((int) ProgramRings.LINGER.toSeconds() - 1)).isEqualTo(Outcome.UNSUPPORTED);
+    assertThat(scripts).isEmpty();
+    assertThat(rounds(10)).isEqualTo(Outcome.CURRENT);
   }
 
   @Test

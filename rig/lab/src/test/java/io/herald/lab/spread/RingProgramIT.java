@@ -99,13 +99,17 @@ class RingProgramIT {
   }
 
   private void start(String node, boolean hasDup, Path folder) {
+    start(node, hasDup, folder, true);
+  }
+
+  private void start(String node, boolean hasDup, Path folder, boolean mayLoad) {
     Namespace host = network.node(node);
     var nft =
         new Nft(host.inside(hasDup ? List.of("nft") : List.of("sh", "-c", WITHOUT_DUP, "nft")));
     var started =
         host.call(
             () -> {
-              keepOnlyTheSpeakersCapabilities();
+              keepOnlyTheSpeakersCapabilities(mayLoad);
               return ConnectionRules.start(
                   node, nft, folder, () -> probes -> send(node, probes), TIMEOUT);
             });
@@ -128,10 +132,11 @@ class RingProgramIT {
    * Leaves this thread, and those that it starts, NET_ADMIN, NET_RAW and BPF. The verifier is
    * stricter with these than with all of root's. A program that the thread runs gets all again.
    */
-  private static void keepOnlyTheSpeakersCapabilities() {
+  private static void keepOnlyTheSpeakersCapabilities(boolean withBpf) {
     int capset = Platform.isARM() ? 91 : 126;
     int[] version3ForThisThread = {0x20080522, 0};
-    int[] effectivePermittedAndInheritable = {0x3000, 0x3000, 0, 0x80, 0x80, 0};
+    int bpf = withBpf ? 0x80 : 0;
+    int[] effectivePermittedAndInheritable = {0x3000, 0x3000, 0, bpf, bpf, 0};
     var syscall = Function.getFunction(Platform.C_LIBRARY_NAME, "syscall");
     assertThat(
             syscall.invokeInt(
@@ -267,6 +272,21 @@ class RingProgramIT {
   }
 
   @Test
+  void nextSpeakerCannotLoadTheProgram_thatOfItsPredecessorKeepsTheMovedConnections() {
+    startAll();
+    var connections = network.connect(IPV4, 5);
+    network.announce("b");
+    rules.get("b").close();
+    start("b", false, network.programFolder("b"), false);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> rules.get("b").ringStatus().problem().contains("eBPF program"));
+
+    assertThat(servers(connections)).containsOnly("a");
+    assertThat(rules.get("b").ringStatus().rings()).isEmpty();
+  }
+
+  @Test
   void clientReusesThePortOfAConnectionThatNeverClosed_theOldEntryTakesNoPacket() {
     startAll();
     // Node b learns the first connection, because no other node knows it.
@@ -286,11 +306,20 @@ class RingProgramIT {
     network.send(flood(TcpSegment.SYN));
     assertSurviveEveryMove(own, "a");
 
+    long before = sentFrames("b");
     network.send(flood(TcpSegment.ACK));
+    assertThat(sentFrames("b") - before)
+        .as("of 200,000 packets, those passed on")
+        .isLessThan(150_000);
     assertThat(servers(own)).containsOnly("a");
     assertThat(servers(network.connect(IPV4, 5))).containsOnly("a");
     await().atMost(TIMEOUT).until(() -> network.framesPerSegment(IPV4, 80, TcpSegment.ACK) > 1);
     assertSurviveEveryMove(own, "a");
+  }
+
+  private long sentFrames(String node) {
+    var counter = network.node(node).run("cat", "/sys/class/net/eth0/statistics/tx_packets");
+    return Long.parseLong(counter.orThrow("cat").strip());
   }
 
   /** Returns more segments than both maps of connections hold, for ports that nothing serves. */
