@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests what clients notice when an assumption of the detection of silent pods is false. The node a
- * announces all addresses. {@code datapath/DESIGN.md} lists the assumptions.
+ * announces all addresses. {@code docs/contributors/assumptions.md} lists the assumptions.
  */
 @OnCluster(installed = false)
 class SilentPodAssumptionsIT extends TrafficFixture {

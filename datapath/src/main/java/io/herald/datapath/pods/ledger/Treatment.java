@@ -2,7 +2,7 @@ package io.herald.datapath.pods.ledger;
 
 /**
  * What this node does with the traffic that a Service port has for one pod. {@link #of} is the
- * decision table, which datapath/DESIGN.md repeats.
+ * decision table.
  */
 enum Treatment {
   /** Herald leaves the traffic to kube-proxy. */

@@ -71,7 +71,7 @@ final class OnePodConnections implements AutoCloseable {
   }
 
   /**
-   * datapath/DESIGN.md states this limit: a speaker that restarts during a node's outage can lose
+   * datapath/limits.md states this limit: a speaker that restarts during a node's outage can lose
    * the information that the node is dead, and which pods it had.
    */
   private boolean mayHaveForgottenThePod() {
