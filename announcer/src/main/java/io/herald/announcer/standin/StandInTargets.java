@@ -174,6 +174,10 @@ public final class StandInTargets {
    * came back. Stand-ins keep answering for the node for {@code NodeState.RETURN} after that, but
    * not for these addresses. Another host may be using a new address, so the returned speaker must
    * probe for it before anyone answers.
+   *
+   * <p>The addresses stay excluded if the node then falls silent. A stand-in would otherwise
+   * announce them in a dead node's name, and the standbys would wait for that node instead of
+   * taking over.
    */
   private Predicate<IpAddress> newSinceReturn(String node, NodeState state) {
     Optional<StandInTarget> before =
@@ -181,10 +185,11 @@ public final class StandInTargets {
             .flatMap(List::stream)
             .filter(target -> target.node().equals(node))
             .findAny();
-    return address ->
+    boolean gainsNone =
         state.heartbeat() == HeartbeatStatus.HEARD
-            && before.isPresent()
-            && !before.get().addresses().containsKey(address);
+            || state.status(nanoTime.getAsLong()) == NodeStatus.NODE_DOWN;
+    return address ->
+        gainsNone && before.isPresent() && !before.get().addresses().containsKey(address);
   }
 
   /**

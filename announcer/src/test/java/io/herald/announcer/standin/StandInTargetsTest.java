@@ -104,6 +104,21 @@ class StandInTargetsTest {
                 true));
   }
 
+  /** A stand-in announces each address that its target gains. */
+  @ParameterizedTest
+  @CsvSource({"SILENT, false", "NO_PROCESS, true"})
+  void ownerGetsAnAddressAfterItsReturn_andIsAwayAgain_gainsItOnlyIfItsKernelAnswers(
+      HeartbeatStatus away, boolean gains) {
+    follow(Set.of(SECOND));
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 0);
+    now += Duration.ofSeconds(2).toNanos();
+    assertThat(follow(Set.of()).addresses()).containsOnlyKeys(FIRST);
+
+    nodes.heartbeat("a", away, 0);
+
+    assertThat(follow(Set.of()).addresses().containsKey(SECOND)).isEqualTo(gains);
+  }
+
   /** The test continues, because this node may be the first standby of the remaining address. */
   @Test
   void oneAddressMovedElsewhere_isLeftOut() {
