@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.cluster.spread.OpenConnections.Outcome;
 import io.herald.cluster.spread.Target;
+import io.herald.cluster.spread.Workload;
 import io.herald.lab.HostNames;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.fault.Fault;
@@ -192,6 +193,32 @@ class InterruptionsIT extends TrafficFixture {
           .filteredOn(outcome -> !outcome.greeting().dependsOn(c))
           .isNotEmpty()
           .noneMatch(Outcome::broken);
+    }
+  }
+
+  @Test
+  @Order(8)
+  void withoutDup_theProgramKeepsConnectionsInAMoveAndASilence_andResetsThoseOfADeadNode() {
+    herald.uninstall();
+    for (var node : cluster.nodes()) {
+      var mount = cluster.machine(node).inside(List.of("mount", "-t", "bpf", "bpf", "/sys/fs/bpf"));
+      node.namespace().run(mount.toArray(String[]::new)).orThrow("mounting a BPF file system");
+    }
+    herald.kubectl("apply -k rig/real-cluster/src/test/resources/without-dup");
+    try {
+      serve();
+      workload.awaitRings();
+      assertThat(cluster.nodes()).allMatch(this::hasProgram).noneMatch(Workload::hasRules);
+      assertThat(command("doctor --strict")).contains("No problems found");
+
+      assertSurvive("without dup, a move", () -> workload.announceFrom(b, targets));
+      assertSurvive("without dup, the announcing node is silent", () -> silence(a, 1500));
+      assertThat(announcers()).doesNotContain(a);
+      settle();
+      assertReset("without dup, the node stays dead", a, a::powerOff);
+    } finally {
+      repair();
+      herald.uninstall();
     }
   }
 

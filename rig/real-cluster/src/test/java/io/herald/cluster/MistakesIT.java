@@ -273,8 +273,7 @@ class MistakesIT {
             "no-frr",
             237,
             bgp,
-            "bin/install --bgp",
-            "speaker.frr.enabled=true",
+            "use an overlay whose name includes bgp",
             "create an L2Advertisement"));
   }
 

@@ -12,7 +12,6 @@ import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -436,12 +435,12 @@ class MovesIT extends TrafficFixture {
     installAsTheReadmeSays();
     settle();
     for (var target : targets) {
-      try (var closed = connectFromFixedPort(target)) {
+      try (var closed = connectFromFixedPort(target, Target.WEB_PORT)) {
         assertThat(page(closed)).contains("200 OK");
       }
     }
     workload.announceFrom(b, targets);
-    var held = targets.stream().map(this::connectFromFixedPort).toList();
+    var held = targets.stream().map(each -> connectFromFixedPort(each, Target.WEB_PORT)).toList();
     try {
       workload.announceFrom(a, targets);
 
@@ -457,21 +456,6 @@ class MovesIT extends TrafficFixture {
         socket.close();
       }
     }
-  }
-
-  private Socket connectFromFixedPort(Target target) {
-    return cluster
-        .clientHost()
-        .namespace()
-        .call(
-            () -> {
-              var socket = new Socket();
-              socket.setReuseAddress(true);
-              socket.setSoTimeout(15_000);
-              socket.bind(new InetSocketAddress(20_000 + targets.indexOf(target)));
-              socket.connect(target.port(Target.WEB_PORT), 5000);
-              return socket;
-            });
   }
 
   private static String page(Socket socket) throws IOException {

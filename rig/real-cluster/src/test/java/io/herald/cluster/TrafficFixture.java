@@ -11,6 +11,8 @@ import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeSpec;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -226,6 +228,27 @@ abstract class TrafficFixture {
   /** Sends 40 requests a second to the web port of an address. */
   RunningProbe request(String address) {
     return cluster.client().start(ProbeSpec.tcp(address, Target.WEB_PORT).every(25).timeout(950));
+  }
+
+  boolean hasProgram(Node node) {
+    var list = cluster.machine(node).inside(List.of("ls", "/sys/fs/bpf/herald"));
+    return node.namespace().run(list.toArray(String[]::new)).output().contains("link-");
+  }
+
+  /** Connects to a port of the target, always from the same port of the client. */
+  Socket connectFromFixedPort(Target target, int port) {
+    return cluster
+        .clientHost()
+        .namespace()
+        .call(
+            () -> {
+              var socket = new Socket();
+              socket.setReuseAddress(true);
+              socket.setSoTimeout(15_000);
+              socket.bind(new InetSocketAddress(20_000 + targets.indexOf(target)));
+              socket.connect(target.port(port), 5000);
+              return socket;
+            });
   }
 
   static boolean skipsPods(Node node) {
