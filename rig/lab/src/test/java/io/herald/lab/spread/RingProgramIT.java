@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.jna.Function;
+import com.sun.jna.Memory;
 import com.sun.jna.Platform;
+import com.sun.jna.Pointer;
 import io.herald.datapath.connections.ConnectionRules;
 import io.herald.datapath.connections.routing.PathProbe;
 import io.herald.datapath.connections.script.ProgramMaps;
@@ -31,6 +33,7 @@ import io.herald.model.testing.NeedsRoot;
 import io.herald.model.testing.TestProcess;
 import io.herald.packets.frame.Endpoint;
 import io.herald.packets.frame.TcpSegment;
+import io.herald.runtime.libc.Libc;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.net.Socket;
@@ -61,6 +64,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RingProgramIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final IpFamily IPV4 = IpFamily.IPV4;
+  private static final int PROG_LOAD = 5;
+  private static final int LINK_CREATE = 28;
 
   /** Runs nft, but fails on the statement dup as a kernel without that module does. */
   private static final String WITHOUT_DUP =
@@ -347,6 +352,51 @@ class RingProgramIT {
     Sleep.during(Duration.ofSeconds(4));
     awaitRings(2);
     assertSurviveEveryMove(connections, "a");
+  }
+
+  @Test
+  void interfaceGetsAnXdpProgram_itsNodeSaysSo_andLeavesTheRing() {
+    startAll();
+    var connections = network.connect(IPV4, 5);
+    int index = index("b");
+    int link = network.node("b").call(() -> attachXdpProgram(index));
+    try {
+      await().atMost(TIMEOUT).until(() -> rules.get("b").ringStatus().problem().contains("XDP"));
+      assertThat(servers(connections)).containsOnly("a");
+      await().atMost(TIMEOUT).until(() -> !rules.get("c").ringStatus().reaches("b", IPV4));
+
+      network.announce("c");
+      assertThat(servers(connections)).containsOnly("a");
+    } finally {
+      Libc.close(link);
+    }
+  }
+
+  /** Attaches an XDP program that lets every packet in, and returns the descriptor of its link. */
+  private static int attachXdpProgram(int interfaceIndex) {
+    byte[] passing = new BpfAssembler().set(BpfAssembler.Register.R0, 2).exit().encode();
+    try (var text = new Memory(passing.length + 1L)) {
+      text.clear();
+      text.write(0, passing, 0, passing.length);
+      long code = Pointer.nativeValue(text);
+      long typeXdp = 6;
+      long genericXdpHook = 37 | 2L << 32;
+      long count = passing.length / Long.BYTES;
+      int program = bpf(PROG_LOAD, typeXdp | count << 32, code, code + passing.length);
+      try {
+        return bpf(LINK_CREATE, program | (long) interfaceIndex << 32, genericXdpHook);
+      } finally {
+        Libc.close(program);
+      }
+    }
+  }
+
+  private static int bpf(int command, long... attributes) {
+    try (var memory = new Memory((long) attributes.length * Long.BYTES)) {
+      memory.write(0, attributes, 0, attributes.length);
+      int number = Platform.isARM() ? 280 : 321;
+      return (int) Libc.syscall(number, command, Pointer.nativeValue(memory), memory.size());
+    }
   }
 
   @Test
