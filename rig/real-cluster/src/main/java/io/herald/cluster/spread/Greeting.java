@@ -1,9 +1,13 @@
 package io.herald.cluster.spread;
 
+import io.herald.lab.network.AddressPlan;
 import io.herald.lab.network.Host;
 import io.herald.lab.node.Node;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a pod tells a client about their connection.
@@ -21,15 +25,22 @@ public record Greeting(String pod, String node, String client) {
   }
 
   /**
-   * The node whose kube-proxy translates the connection. If the pod is elsewhere, it sees that node
-   * as its client.
+   * The node whose service proxy translates the connection. If the pod is elsewhere, it sees that
+   * node as its client. Through Cilium's tunnel, it sees the node's address in the pod network.
    */
   public String entry(List<Node> nodes) {
     return nodes.stream()
-        .filter(each -> isFrom(each.host()))
+        .filter(each -> isFrom(each.host()) || isFromPodNetworkOf(each))
         .map(Node::name)
         .findFirst()
         .orElse(node);
+  }
+
+  private boolean isFromPodNetworkOf(Node other) {
+    var pods = AddressPlan.podNetwork(other.number());
+    return Stream.of(pods.ipv4(), pods.ipv6())
+        .map(Cidr::parse)
+        .anyMatch(network -> IpAddress.tryParse(client).filter(network::contains).isPresent());
   }
 
   /** Whether the pod sees one of this host's addresses. */
