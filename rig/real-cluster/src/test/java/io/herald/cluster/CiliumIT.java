@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.cluster.spread.OpenConnections;
 import io.herald.cluster.spread.OpenConnections.Outcome;
+import io.herald.cluster.spread.RawClient;
 import io.herald.cluster.spread.SecondNetwork;
 import io.herald.cluster.spread.Target;
 import io.herald.lab.Checkout;
@@ -13,6 +14,7 @@ import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.LongRunning;
 import io.herald.model.testing.Prerequisites;
+import io.herald.packets.frame.TcpSegment;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,6 +23,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -246,6 +249,67 @@ class CiliumIT {
           });
     }
 
+    /** The flood is larger than the program's tables. It goes to ports that nothing serves. */
+    @Test
+    @Order(4)
+    void floodOfSyns_theAnnouncingNodesConnectionsContinue() {
+      installAndServe();
+      assertSurvive(
+          "a flood of SYNs, and then a move",
+          () -> {
+            try (var client = new RawClient(cluster.clientHost(), a)) {
+              for (int i = 0; i < 200_000; i++) {
+                var target = targets.get(i % targets.size());
+                client.send(
+                    client.frame(1 + i % 19_999, target, 1000 + i / 19_999, TcpSegment.SYN));
+              }
+            }
+            moveAllTo(b);
+          });
+    }
+
+    @Test
+    @Order(4)
+    void clientReusesThePortOfAConnectionThatNeverClosed_itsConnectionSurvivesAMoveBack()
+        throws IOException {
+      installAndServe();
+      onSwitch("tcp sport 20000-20003 tcp flags & (fin | rst) != 0 drop");
+      for (var target : targets) {
+        try (var abandoned = connectFromFixedPort(target, Target.ECHO_PORT)) {
+          assertEchoes(abandoned);
+          abandoned.setSoLinger(true, 0);
+        }
+      }
+      cluster.lan().namespace().run("nft", "delete table bridge test").orThrow("nft");
+      moveAllTo(b);
+      // Linux's initial sequence number for a port needs 4.3 s to leave the program's window.
+      pause(4500);
+      var held = new ArrayList<Socket>();
+      try {
+        for (var target : targets) {
+          held.add(connectFromFixedPort(target, Target.ECHO_PORT));
+        }
+        moveAllTo(a);
+        for (var socket : held) {
+          assertEchoes(socket);
+        }
+      } finally {
+        for (var socket : held) {
+          socket.close();
+        }
+      }
+    }
+
+    /** Reads the server's greeting, and the echo of a byte. */
+    private static void assertEchoes(Socket socket) throws IOException {
+      var replies =
+          new BufferedReader(
+              new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+      assertThat(replies.readLine()).isNotEmpty();
+      socket.getOutputStream().write('?');
+      assertThat(replies.read()).isEqualTo('?');
+    }
+
     @RepeatedTest(3)
     @Order(6)
     void announcingNodeLosesPower_everyConnectionContinuesOrIsReset() {
@@ -313,11 +377,6 @@ class CiliumIT {
       }
       herald.uninstall();
       await().until(() -> cluster.nodes().stream().noneMatch(this::hasProgram));
-    }
-
-    private boolean hasProgram(Node node) {
-      var test = cluster.machine(node).inside(List.of("ls", "/sys/fs/bpf/herald"));
-      return node.namespace().run(test.toArray(String[]::new)).output().contains("link-");
     }
   }
 
