@@ -365,7 +365,7 @@ public final class Machine implements NodeSoftware {
   }
 
   /** Returns the node's root folder as this process reaches it, if the machine runs. */
-  Optional<Path> root() {
+  public Optional<Path> root() {
     return firstProcess().map(Machine::rootOf);
   }
 

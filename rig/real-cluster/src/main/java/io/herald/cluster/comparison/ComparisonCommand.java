@@ -38,8 +38,9 @@ import picocli.CommandLine.Option;
           + " drained, what an idle speaker needs ten minutes after its start, and what the"
           + " clients of an application with one pod lose.",
       "",
-      "With --network cilium or cilium-dsr, it measures only the announcing node's power loss: with"
-          + " Herald, and with Cilium's own L2 announcements. That takes about eight minutes.",
+      "With --network cilium or cilium-dsr, it measures the announcing node's power loss, with"
+          + " Herald and with Cilium's own L2 announcements, and the CPU time of Herald's eBPF"
+          + " program. That takes about twelve minutes.",
       "",
       "The whole comparison takes about 25 minutes, and writes target/bench/comparison.md with the logs beside it."
           + " The exit status is 0 if every row was measured, and otherwise 1."

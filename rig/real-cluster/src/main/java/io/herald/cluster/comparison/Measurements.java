@@ -161,6 +161,8 @@ final class Measurements {
       case OTHER_SILENT -> silence(Duration.ofSeconds(12), Duration.ofSeconds(40));
       case ANNOUNCER_SILENT -> silence(Duration.ofMillis(1500), Duration.ofSeconds(15));
       case ANNOUNCER_POWER -> allTogether(powerOff(failing));
+      case PROGRAM_COST ->
+          new Result("", ProgramCost.measure(cluster, failing, List.of(TARGET, TARGET.in(true))));
       case CILIUM_L2 -> allTogether(powerOff(awaitCiliumsAnnouncer()));
       case CILIUM_L2_SHORT -> {
         cluster.cilium().set(SHORT_LEASES);
@@ -284,9 +286,7 @@ final class Measurements {
     workload.awaitHealthy(TARGETS);
     workload.announceFrom(announcer, TARGETS);
     workload.awaitStandbys(TARGETS);
-    if (cluster.network().hasKubeProxy()) {
-      workload.awaitRings();
-    }
+    workload.awaitRings();
     // Broken connections leave conntrack entries, which would send a reused port to a former pod.
     for (var node : cluster.nodes()) {
       new ConntrackTable(node.namespace())

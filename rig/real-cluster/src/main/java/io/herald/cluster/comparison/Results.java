@@ -39,6 +39,7 @@ record Results(String image, String kubernetes, Network network, List<Line> line
       """
       - Cilium's own L2 announcements ran on a second cluster, without Herald. Their default leases last 15 s, with a renewal deadline of
         5 s and retries every 2 s. The short ones are the example in Cilium's documentation: 3 s, 1 s and 200 ms.
+      - The CPU times are medians of 31 rounds, each with the eBPF program and then without it. The packet went to a pod on another node.
 
       """;
 

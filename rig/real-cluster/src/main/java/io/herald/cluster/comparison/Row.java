@@ -8,6 +8,7 @@ enum Row {
   OTHER_SILENT("Another node is silent for 12 s"),
   ANNOUNCER_SILENT("The announcing node is silent for 1.5 s"),
   ANNOUNCER_POWER("The announcing node loses power"),
+  PROGRAM_COST("The announcing node forwards a packet of a known connection"),
   CILIUM_L2("The announcing node loses power, with Cilium's L2 announcements and default leases"),
   CILIUM_L2_SHORT(
       "The announcing node loses power, with Cilium's L2 announcements and short leases"),
@@ -39,8 +40,8 @@ enum Row {
 
   /** Whether the row can be measured on this network. */
   boolean runsOn(Network network) {
-    return this == ANNOUNCER_POWER
-        || (network.hasKubeProxy() ? !isWithoutHerald() : isWithoutHerald());
+    boolean needsCilium = this == PROGRAM_COST || isWithoutHerald();
+    return this == ANNOUNCER_POWER || needsCilium != network.hasKubeProxy();
   }
 
   boolean hasOnePod() {

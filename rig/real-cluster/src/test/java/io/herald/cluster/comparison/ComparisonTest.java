@@ -171,9 +171,9 @@ class ComparisonTest {
   }
 
   @Test
-  void withoutKubeProxy_onlyThePowerLossIsCompared() {
+  void withoutKubeProxy_onlyThePowerLossAndTheProgramAreMeasured() {
     assertThat(command("--network", "cilium").rows())
-        .containsExactly(Row.ANNOUNCER_POWER, Row.CILIUM_L2, Row.CILIUM_L2_SHORT);
+        .containsExactly(Row.ANNOUNCER_POWER, Row.PROGRAM_COST, Row.CILIUM_L2, Row.CILIUM_L2_SHORT);
     assertThat(command().rows()).contains(Row.IDLE).noneMatch(Row::isWithoutHerald);
     assertThatThrownBy(command("--only", "cilium-l2")::rows)
         .hasMessage("--only: cilium-l2 is not measured with --network plain");
