@@ -175,9 +175,8 @@ public final class StandInTargets {
    * not for these addresses. Another host may be using a new address, so the returned speaker must
    * probe for it before anyone answers.
    *
-   * <p>The addresses stay excluded if the node then falls silent. A stand-in would otherwise
-   * announce them in a dead node's name, and the standbys would wait for that node instead of
-   * taking over.
+   * <p>A node that counts as dead gains no addresses either. A stand-in would otherwise announce
+   * them in a dead node's name, and the standbys would wait for that node instead of taking over.
    */
   private Predicate<IpAddress> newSinceReturn(String node, NodeState state) {
     Optional<StandInTarget> before =

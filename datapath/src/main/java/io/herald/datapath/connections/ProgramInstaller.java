@@ -113,10 +113,11 @@ final class ProgramInstaller implements AutoCloseable {
     }
     if (now - checkedAt >= CHECK_INTERVAL.toNanos()
         || before.filter(last -> last.layout().equals(target.layout())).isEmpty()) {
+      // Attach before renewing, so that the lease ends if every attempt to attach fails.
+      attach(target.layout().devices());
       BpfMap lease = maps.get(ProgramMaps.LEASE);
       ByteBuffer key = ProgramMaps.key(ProgramMaps.LEASE);
       lease.put(key, ProgramMaps.renewed(lease.get(key), now + LEASE.toNanos()));
-      attach(target.layout().devices());
       checkedAt = now;
     }
     installed = Optional.of(target);

@@ -137,7 +137,7 @@ final class ProgramRings implements RingKernel {
   }
 
   /**
-   * Stops maintaining the program until the next attempt. A program that is attached stays until
+   * Stops maintaining the program until the next attempt. A program that is attached works until
    * its lease ends, because it keeps the connections of moved addresses alive.
    */
   void suspend(IOException cause) {

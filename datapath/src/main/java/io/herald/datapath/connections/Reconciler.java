@@ -523,7 +523,7 @@ final class Reconciler {
 
   /**
    * Applies the next transaction toward the desired state, and returns true if no further one is
-   * needed. In that case, the method also sends the probes for spread addresses that are due.
+   * needed. With nftables, the method then also sends the due probes for spread addresses.
    */
   private boolean install(Goal current, Map<String, SpeakerReport> reports, long now)
       throws IOException, InterruptedException {

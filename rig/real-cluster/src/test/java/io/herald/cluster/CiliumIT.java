@@ -249,7 +249,7 @@ class CiliumIT {
           });
     }
 
-    /** The flood is larger than the program's tables. It goes to ports that nothing serves. */
+    /** The flood overflows the tables of recent connections. It goes to unused ports. */
     @Test
     @Order(4)
     void floodOfSyns_theAnnouncingNodesConnectionsContinue() {

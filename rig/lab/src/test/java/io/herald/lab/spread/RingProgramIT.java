@@ -134,8 +134,9 @@ class RingProgramIT {
   }
 
   /**
-   * Leaves this thread, and those that it starts, NET_ADMIN, NET_RAW and BPF. The verifier is
-   * stricter with these than with all of root's. A program that the thread runs gets all again.
+   * Leaves this thread, and those that it starts, NET_ADMIN, NET_RAW and optionally BPF. The
+   * verifier is stricter with these than with all of root's. A program that the thread runs gets
+   * all again.
    */
   private static void keepOnlyTheSpeakersCapabilities(boolean withBpf) {
     int capset = Platform.isARM() ? 91 : 126;

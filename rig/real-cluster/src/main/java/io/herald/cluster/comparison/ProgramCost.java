@@ -40,7 +40,7 @@ final class ProgramCost {
   private static final int FIRST_PORT = 21_000;
   private static final int MAX_FLOWS = 40;
 
-  /** The rules for the node's port. Cilium sends to other nodes directly, or through VXLAN. */
+  /** The rules for the node's switch port. Cilium forwards directly, or through VXLAN. */
   private static final String DROPS =
       """
       table netdev program-cost {
@@ -55,7 +55,7 @@ final class ProgramCost {
       }
       """;
 
-  /** The node's nanoseconds for one packet. */
+  /** The node's CPU time for one packet, in nanoseconds, with and without the program. */
   private record Round(double with, double without) {}
 
   private final Namespace lan;
