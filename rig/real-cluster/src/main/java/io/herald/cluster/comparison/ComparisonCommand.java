@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
       "",
       "With --network cilium or cilium-dsr, it measures the announcing node's power loss, with"
           + " Herald and with Cilium's own L2 announcements, and the CPU time of Herald's eBPF"
-          + " program. That takes about twelve minutes.",
+          + " program. That takes about twenty minutes.",
       "",
       "The whole comparison takes about 25 minutes, and writes target/bench/comparison.md with the logs beside it."
           + " The exit status is 0 if every row was measured, and otherwise 1."
