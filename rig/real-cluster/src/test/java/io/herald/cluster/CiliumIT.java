@@ -3,17 +3,25 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.herald.cluster.spread.Greeting;
 import io.herald.cluster.spread.OpenConnections.Outcome;
 import io.herald.cluster.spread.SecondNetwork;
 import io.herald.cluster.spread.Target;
 import io.herald.lab.Checkout;
+import io.herald.lab.Opened;
 import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.LongRunning;
 import io.herald.model.testing.Prerequisites;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -150,6 +158,50 @@ class CiliumIT {
 
         assertThat(held.cut()).isEqualTo(HeldConnections.NUMBER);
       }
+    }
+
+    /** The ordinary week has separate source addresses for sessions because of this. */
+    @Test
+    @Order(5)
+    void ciliumItself_rewritesAClientsAffinityWithEachPacket() throws IOException {
+      installAndServe();
+      var port = herald.kubectl("get service cluster -o jsonpath={..ports[?(@.port==7)].nodePort}");
+      var server = new InetSocketAddress(b.host().addresses().ipv4(), Integer.parseInt(port));
+
+      try (var opened = new Opened()) {
+        var byPod = new HashMap<String, Socket>();
+        for (int i = 0; i < 30; i++) {
+          var socket = opened.add(connect(server));
+          byPod.put(podOf(socket), socket);
+        }
+        assertThat(byPod).hasSizeGreaterThan(1);
+        herald.kubectl("patch service cluster -p {\"spec\":{\"sessionAffinity\":\"ClientIP\"}}");
+
+        for (var held : byPod.entrySet()) {
+          pause(3000);
+          held.getValue().getOutputStream().write('?');
+          assertThat(held.getValue().getInputStream().read()).isEqualTo('?');
+          assertThat(podOf(opened.add(connect(server)))).isEqualTo(held.getKey());
+        }
+      }
+    }
+
+    private Socket connect(InetSocketAddress server) {
+      return cluster
+          .clientHost()
+          .namespace()
+          .call(
+              () -> {
+                var socket = new Socket();
+                socket.setSoTimeout(5000);
+                socket.connect(server, 5000);
+                return socket;
+              });
+    }
+
+    private static String podOf(Socket socket) throws IOException {
+      var text = new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII);
+      return Greeting.parse(new BufferedReader(text).readLine()).pod();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Pages;
 import io.herald.lab.network.Sleep;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
@@ -116,6 +117,11 @@ public final class Clients implements AutoCloseable {
   /** Returns a new port for a client, because a reused one can hang on an old conntrack entry. */
   public static InetSocketAddress unusedPort() {
     return new InetSocketAddress(FIRST_PORT + USED_PORTS.getAndIncrement() % PORTS);
+  }
+
+  /** Returns a new port at one of the client's addresses. */
+  public static InetSocketAddress unusedPort(InetAddress address) {
+    return new InetSocketAddress(address, unusedPort().getPort());
   }
 
   private Socket socket() {

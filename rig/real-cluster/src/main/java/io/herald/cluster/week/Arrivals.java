@@ -53,6 +53,7 @@ final class Arrivals implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<CompletableFuture<Visit>> visits = new ArrayList<>();
   private final List<CompletableFuture<Probe>> probes = new ArrayList<>();
+  private final Sources sources;
   private final CompletableFuture<Void> arriving;
   private volatile boolean ending;
 
@@ -61,6 +62,7 @@ final class Arrivals implements AutoCloseable {
     this.client = client;
     this.ports = ports;
     this.nodes = nodes;
+    sources = new Sources(client);
     // A thread inherits its creator's network namespace, so all threads of the pool run in the
     // client's namespace.
     arriving = client.namespace().call(() -> CompletableFuture.runAsync(this::arrive, threads));
@@ -151,5 +153,6 @@ final class Arrivals implements AutoCloseable {
   public void close() {
     ending = true;
     threads.shutdownNow();
+    sources.close();
   }
 }

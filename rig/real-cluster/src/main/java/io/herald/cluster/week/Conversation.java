@@ -1,5 +1,6 @@
 package io.herald.cluster.week;
 
+import io.herald.cluster.onepod.Clients;
 import io.herald.cluster.spread.Greeting;
 import io.herald.cluster.week.Visit.Ending;
 import io.herald.cluster.week.Visit.Kind;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -22,8 +24,6 @@ import java.util.Optional;
  * namespace. Not thread-safe.
  */
 abstract class Conversation implements AutoCloseable {
-  static final InetSocketAddress ANY_PORT = new InetSocketAddress(0);
-
   /**
    * The timeout of a greeting. It expires before TCP retransmits a SYN, because a probe must show
    * whether a port worked at one moment.
@@ -45,7 +45,7 @@ abstract class Conversation implements AutoCloseable {
       return switch (kind) {
         case CONNECTION -> Optional.of(Connection.open(from, server));
         case FLOW -> Optional.of(Flow.open(from, server));
-        case SESSION -> greet(Kind.CONNECTION, server).map(first -> new Session(first, server));
+        case SESSION -> Session.open(from.getAddress(), server);
       };
     } catch (IOException e) {
       return Optional.empty();
@@ -54,7 +54,12 @@ abstract class Conversation implements AutoCloseable {
 
   /** Opens a conversation only for its greeting. */
   static Optional<Greeting> greet(Kind kind, InetSocketAddress server) {
-    var opened = open(kind, ANY_PORT, server);
+    return greet(kind, new InetSocketAddress(0), server);
+  }
+
+  private static Optional<Greeting> greet(
+      Kind kind, InetSocketAddress from, InetSocketAddress server) {
+    var opened = open(kind, from, server);
     opened.ifPresent(Conversation::close);
     return opened.map(conversation -> conversation.greeting);
   }
@@ -188,13 +193,26 @@ abstract class Conversation implements AutoCloseable {
     }
   }
 
-  /** Each {@link #poll} is a short connection of its own. */
+  /**
+   * Each {@link #poll} is a short connection of its own. It uses a new port, because Cilium sends a
+   * recently used one to its former pod.
+   */
   private static final class Session extends Conversation {
+    private final InetAddress from;
     private final InetSocketAddress server;
 
-    private Session(Greeting greeting, InetSocketAddress server) {
+    private Session(Greeting greeting, InetAddress from, InetSocketAddress server) {
       super(greeting);
+      this.from = from;
       this.server = server;
+    }
+
+    static Optional<Conversation> open(InetAddress from, InetSocketAddress server) {
+      return request(from, server).map(first -> new Session(first, from, server));
+    }
+
+    private static Optional<Greeting> request(InetAddress from, InetSocketAddress server) {
+      return Conversation.greet(Kind.CONNECTION, Clients.unusedPort(from), server);
     }
 
     @Override
@@ -202,7 +220,7 @@ abstract class Conversation implements AutoCloseable {
 
     @Override
     Ending poll() {
-      var answer = greet(Kind.CONNECTION, server);
+      var answer = request(from, server);
       if (answer.isEmpty()) {
         Sleep.during(POLL);
         return Ending.HUNG;

@@ -6,6 +6,7 @@ import io.herald.cluster.week.Visit.Kind;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,11 +28,10 @@ record Visitor(
   /** The twin has gone on if it gets this many more answers after its client has broken. */
   private static final int FURTHER_ANSWERS = 4;
 
-  private static final int TWIN_ATTEMPTS = 12;
-
   Visit visit() {
     var begun = Instant.now();
-    var opened = Conversation.open(kind, Clients.unusedPort(), port.atAddress());
+    var source = Clients.unusedPort(Sources.of(port, kind, 0));
+    var opened = Conversation.open(kind, source, port.atAddress());
     if (opened.isEmpty()) {
       return new Visit(
           port, kind, "", "", begun, begun, Instant.now(), Ending.NOT_CONNECTED, Optional.empty());
@@ -59,8 +59,9 @@ record Visitor(
 
   private Optional<Conversation> findTwin(String pod, String entry) {
     var node = nodes.stream().filter(each -> each.name().equals(entry)).findFirst().orElseThrow();
-    for (int i = 0; i < TWIN_ATTEMPTS; i++) {
-      var twin = Conversation.open(kind, Conversation.ANY_PORT, port.at(node));
+    for (int i = 0; i < Sources.EACH; i++) {
+      var source = new InetSocketAddress(Sources.of(port, kind, i), 0);
+      var twin = Conversation.open(kind, source, port.at(node));
       if (twin.isEmpty() || twin.get().greeting.pod().equals(pod)) {
         return twin;
       }
