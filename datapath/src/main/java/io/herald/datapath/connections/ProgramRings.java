@@ -63,7 +63,6 @@ final class ProgramRings implements RingKernel {
             || clock.getAsLong() - failedAt >= Reconciler.RETRY_INTERVAL.toNanos())) {
       try {
         installer = Optional.of(ProgramInstaller.load(folder));
-        log.info("loaded the eBPF program that passes packets between nodes");
       } catch (IOException e) {
         suspend(e);
       }
@@ -86,7 +85,11 @@ final class ProgramRings implements RingKernel {
 
   /** Brings the loaded program to a target. */
   void step(Target target) throws IOException {
+    boolean wasInstalled = isInstalled();
     installer.orElseThrow().step(target, clock.getAsLong());
+    if (!wasInstalled) {
+      log.info("installed the eBPF program that passes packets between nodes");
+    }
     problem = "";
   }
 
