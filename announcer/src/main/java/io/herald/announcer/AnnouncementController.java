@@ -9,12 +9,14 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.typed.Cluster;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.actors.replication.Members;
 import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.announcer.takeover.TakeoverWarmUp;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.health.NodeEvidence;
 import io.herald.health.peers.ClaimChannel;
+import io.herald.health.peers.HandOverChannel;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
@@ -39,7 +41,8 @@ public final class AnnouncementController implements SpeakerOutput {
   public record Receivers(
       ActorRef<AllocatorCommand> allocator,
       NodeEvidence.Receiver health,
-      ClaimChannel claimSender) {}
+      ClaimChannel claimSender,
+      HandOverChannel handOvers) {}
 
   /** Learns when this speaker's shard is running, so that announcers can start in it. */
   public interface ShardListener {
@@ -137,5 +140,10 @@ public final class AnnouncementController implements SpeakerOutput {
   @Override
   public void toNode(String node, List<Claim> claims) {
     receivers.claimSender().tell(node, claims);
+  }
+
+  @Override
+  public void toNode(String node, HandOverRequest request) {
+    receivers.handOvers().ask(node, request);
   }
 }

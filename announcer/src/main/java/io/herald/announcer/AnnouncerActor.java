@@ -91,9 +91,10 @@ public final class AnnouncerActor {
    * Tells the announcer to hand the address over, and to answer until the other node confirms.
    *
    * @param assignment the address's assignment, with the epoch that the other node is to use
+   * @param node the other node
    * @param to the cluster member ID of the other node's speaker
    */
-  record HandOver(Assignment assignment, MemberId to) implements AnnouncerCommand {}
+  record HandOver(Assignment assignment, String node, MemberId to) implements AnnouncerCommand {}
 
   /**
    * Tells the announcer to take the address that another node hands over. The controller sends this
@@ -213,7 +214,9 @@ public final class AnnouncerActor {
 
   /**
    * Stops the gratuitous frames, and asks the other node's announcer to take the address. This node
-   * keeps replying to clients until {@link HandOverDone} arrives.
+   * keeps replying to clients until {@link HandOverDone} arrives. A repeated request also goes over
+   * the heartbeat sockets. After a node has been silent, TCP needs seconds to retransmit what Akka
+   * has sent to it.
    */
   private Behavior<AnnouncerCommand> onHandOver(HandOver command) {
     long now = context.now();
@@ -223,13 +226,13 @@ public final class AnnouncerActor {
             .filter(pending -> now - pending.at() < HANDOVER_TIMEOUT.toNanos())
             .isPresent();
     if (announcedAddress().isPresent() && !waitsForAnotherNode) {
-      pendingHandOver = Optional.of(new PendingHandOver(command.to(), now));
       context.wire().stopAnnouncing(address);
-      context
-          .out()
-          .toAnnouncer(
-              new AnnouncerId(command.to(), address),
-              new HandOverRequest(command.assignment(), self));
+      HandOverRequest request = new HandOverRequest(command.assignment(), self);
+      context.out().toAnnouncer(new AnnouncerId(command.to(), address), request);
+      if (pendingHandOver.filter(pending -> pending.to().equals(command.to())).isPresent()) {
+        context.out().toNode(command.node(), request);
+      }
+      pendingHandOver = Optional.of(new PendingHandOver(command.to(), now));
     }
     return stopIfIdle();
   }

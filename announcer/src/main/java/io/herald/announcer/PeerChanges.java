@@ -139,6 +139,8 @@ final class PeerChanges {
       // the lower epoch then yields at once.
       claims.tellAll(node);
       if (before == NodeStatus.NODE_DOWN) {
+        // The plan may have given the node an address that this node still has to hand over.
+        reconciliation.retryPending();
         if (status == NodeStatus.UP) {
           context.listener().nodeReturned(node);
         }

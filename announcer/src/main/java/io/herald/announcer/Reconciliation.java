@@ -142,7 +142,10 @@ final class Reconciliation {
         .memberIdOf(decided.to())
         .filter(memberId -> handOvers.tryAcquire(planned.address(), decided, context.now()))
         .ifPresent(
-            memberId -> send(planned.address(), new AnnouncerActor.HandOver(handed, memberId)));
+            memberId ->
+                send(
+                    planned.address(),
+                    new AnnouncerActor.HandOver(handed, decided.to(), memberId)));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.herald.announcer;
 
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.health.NodeEvidence;
 import io.herald.model.plan.Claim;
@@ -51,4 +52,10 @@ public interface SpeakerOutput {
    * the UDP heartbeat sockets, so it needs no Akka cluster but may be lost.
    */
   void toNode(String node, List<Claim> claims);
+
+  /**
+   * Asks one node to take an address. The message goes over the heartbeat sockets too. Any thread
+   * may call this method.
+   */
+  void toNode(String node, HandOverRequest request);
 }

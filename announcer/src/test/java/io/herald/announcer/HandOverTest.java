@@ -149,7 +149,7 @@ class HandOverTest {
   }
 
   private static AnnouncerActor.HandOver handOver(MemberId to) {
-    return new AnnouncerActor.HandOver(assignment(5), to);
+    return new AnnouncerActor.HandOver(assignment(5), to.host(), to);
   }
 
   private static Assignment assignment(long epoch) {

@@ -35,6 +35,9 @@ final class RecordingOutput implements SpeakerOutput {
   }
 
   @Override
+  public void toNode(String node, AnnouncerCommand.HandOverRequest request) {}
+
+  @Override
   public void toController(ControllerCommand message) {}
 
   @Override

@@ -58,7 +58,8 @@ class ResumedAnnouncersTest {
             AnnouncementController.create(
                 "a",
                 wire,
-                new AnnouncementController.Receivers(allocator.ref(), evidence -> {}, claimSender),
+                new AnnouncementController.Receivers(
+                    allocator.ref(), evidence -> {}, claimSender, (node, request) -> {}),
                 AnnouncerListener.NONE,
                 ready::countDown));
     announcers.tell(new ControllerCommand.Resume(last));

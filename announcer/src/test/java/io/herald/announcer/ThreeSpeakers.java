@@ -92,7 +92,7 @@ abstract class ThreeSpeakers {
       TestHealth health = new TestHealth(node, up);
       var receivers =
           new AnnouncementController.Receivers(
-              allocator.ref(), health::record, claimSender(node, timeline));
+              allocator.ref(), health::record, claimSender(node, timeline), (other, request) -> {});
       var controller =
           kit.spawn(
               AnnouncementController.create(

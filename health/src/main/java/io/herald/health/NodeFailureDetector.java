@@ -19,14 +19,13 @@ import io.herald.health.liveness.NodeStates;
 import io.herald.health.liveness.TakeoverTiming;
 import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NodeIdentity;
-import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.peers.HeartbeatPort;
 import io.herald.health.peers.MemberHosts;
+import io.herald.health.peers.PeerMessages;
 import io.herald.health.probe.KubeletProbes;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
@@ -85,22 +84,16 @@ public final class NodeFailureDetector {
    */
   public record Setup(
       HeartbeatPort heartbeat,
-      ClaimSender claimSender,
+      PeerMessages messages,
       HeartbeatKeys keys,
       KubeletProbes kubelets,
       LanHostProbes lan,
       Consumer<String> onForeignHost) {}
 
   /** Receives the failure detector's output on the actor's thread, and must not block. */
-  public interface Listener {
+  public interface Listener extends PeerMessages.Receiver {
     /** Receives the health of the other nodes on registration, and after each change. */
     void healthChanged(NodeHealthView health);
-
-    /**
-     * Receives a message from the heartbeat port, in which another node says that it announces
-     * addresses.
-     */
-    default void claimsReceived(List<Claim> claims) {}
   }
 
   /** Registers the failure detector's only listener, replacing the previous one. */
@@ -303,7 +296,7 @@ public final class NodeFailureDetector {
   private void onReports(Map<String, SpeakerReport> reports) {
     Set<InetSocketAddress> changed = directory.updateReports(reports);
     record(new NodeEvidence.Reports(reports));
-    setup.claimSender().updateAddresses(directory.addressesByNode());
+    setup.messages().updateAddresses(directory.addressesByNode());
     updatePeers();
     updateUnreachable();
     // Fetch the heartbeat status of the speakers whose reports have changed. Their heartbeats may
@@ -380,7 +373,7 @@ public final class NodeFailureDetector {
       updateUnreachable();
       record(new NodeEvidence.Unreachable(unreachable));
     } else if (observation instanceof Observation.MessageReceived message) {
-      onClaims(peer, message.content());
+      onPeerMessage(peer, message.content());
     } else if (observation instanceof Observation.ForeignCluster) {
       setup.onForeignHost().accept(peer.getAddress().getHostAddress());
     }
@@ -404,12 +397,12 @@ public final class NodeFailureDetector {
         .ifPresent(node -> record(new NodeEvidence.Heartbeat(node, status, process)));
   }
 
-  private void onClaims(InetSocketAddress peer, byte[] message) {
+  private void onPeerMessage(InetSocketAddress peer, byte[] message) {
     // Publish pending health changes before passing on the peer's message, so that the listener
     // already knows that the peer is alive.
     publishPending();
     try {
-      listener.claimsReceived(setup.claimSender().receive(peer, message));
+      setup.messages().receive(peer, message, listener);
     } catch (IllegalArgumentException e) {
       log.atDebug()
           .addKeyValue("peer", peer)

@@ -15,9 +15,9 @@ import io.herald.health.heartbeat.MeshKey;
 import io.herald.health.liveness.KubeletResult;
 import io.herald.health.liveness.TakeoverTiming;
 import io.herald.health.neighbor.LanHostProbes;
-import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.peers.HeartbeatPort;
+import io.herald.health.peers.PeerMessages;
 import io.herald.health.probe.KubeletProbes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeStatus;
@@ -203,7 +203,7 @@ class NodeFailureDetectorTest {
     var setup =
         new NodeFailureDetector.Setup(
             heartbeat,
-            new ClaimSender(heartbeat),
+            new PeerMessages(heartbeat, kit.system()),
             new HeartbeatKeys(List::of),
             new NoKubelets(),
             LanHostProbes.NONE,

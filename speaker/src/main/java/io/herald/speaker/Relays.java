@@ -1,6 +1,7 @@
 package io.herald.speaker;
 
 import akka.actor.typed.ActorRef;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.announcer.AnnouncementController;
 import io.herald.announcer.ControllerCommand;
 import io.herald.health.NodeChecks;
@@ -13,6 +14,7 @@ import io.herald.model.state.StateDocument.PodProbe;
 import io.herald.speaker.adapters.OwnReport;
 import io.herald.speaker.startup.TakeoverGate;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The connections that {@link SpeakerGuardian} makes between its children. Each relay implements an
@@ -43,6 +45,11 @@ final class Relays {
     @Override
     public void claimsReceived(List<Claim> claims) {
       controller.tell(new ControllerCommand.ClaimsReceived(claims, true));
+    }
+
+    @Override
+    public void handOverRequested(HandOverRequest request) {
+      controller.tell(new ControllerCommand.HandOverRequested(request, Optional.empty()));
     }
   }
 

@@ -27,8 +27,8 @@ import io.herald.health.NodeFailureDetector;
 import io.herald.health.deadnodes.DeadNodes;
 import io.herald.health.deadnodes.verdict.Verdicts;
 import io.herald.health.neighbor.LanHostProbes;
-import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
+import io.herald.health.peers.PeerMessages;
 import io.herald.health.probe.KubeProxyHealth;
 import io.herald.health.probe.KubeletClient;
 import io.herald.kubernetes.ServiceLookup;
@@ -141,9 +141,9 @@ public final class SpeakerGuardian {
     var readiness =
         new StandbyReadiness(components.clusterState, node, () -> OwnReport.memberId(system));
     readiness.register(speaker.state());
-    var claimSender = new ClaimSender(components.heartbeat());
-    var health = startNodeFailureDetector(claimSender);
-    startAnnouncing(startAllocator(), health, claimSender, readiness);
+    var messages = new PeerMessages(components.heartbeat(), system);
+    var health = startNodeFailureDetector(messages);
+    startAnnouncing(startAllocator(), health, messages, readiness);
     children.spawn(deadNodes(health), "dead-nodes", URGENT);
     children.spawn(
         QuarantineProber.create(components.addresses(), lan(), components.clusterState),
@@ -175,7 +175,7 @@ public final class SpeakerGuardian {
   private void startAnnouncing(
       ActorRef<AllocatorCommand> allocator,
       ActorRef<NodeFailureDetector.Command> health,
-      ClaimSender claimSender,
+      PeerMessages messages,
       StandbyReadiness readiness) {
     var takeover = takeoverGate();
     var reporter = children.spawn(ReplicationActors.reporter(node), "reporter");
@@ -189,7 +189,7 @@ public final class SpeakerGuardian {
                 reporter),
             "own-report");
     var evidence = new EvidenceRelay(health);
-    var receivers = new AnnouncementController.Receivers(allocator, evidence, claimSender);
+    var receivers = new AnnouncementController.Receivers(allocator, evidence, messages, messages);
     var controller = startController(receivers, new ShardRelay(takeover, ownReport));
     health.tell(new NodeFailureDetector.Listen(new HealthRelay(controller, components)));
     var checks = startChecks(evidence, ownReport);
@@ -278,11 +278,11 @@ public final class SpeakerGuardian {
                 system.scheduler()));
   }
 
-  private ActorRef<NodeFailureDetector.Command> startNodeFailureDetector(ClaimSender claimSender) {
+  private ActorRef<NodeFailureDetector.Command> startNodeFailureDetector(PeerMessages messages) {
     var setup =
         new NodeFailureDetector.Setup(
             components.heartbeat(),
-            claimSender,
+            messages,
             new HeartbeatKeys(speaker.keys()::heartbeatKeys),
             new KubeletClient(components.heartbeat().local().getAddress()),
             lan(),

@@ -9,6 +9,7 @@ enum Bug {
   DEAD_NODE_COUNTS_AS_UP,
   TAKEOVER_KEEPS_EPOCH,
   CLAIMS_NEED_THE_CLUSTER,
+  HAND_OVERS_NEED_THE_CLUSTER,
   /** A probed owner only replies, as a switch with a cache would. */
   OWNER_ONLY_REPLIES,
   CLAIMS_NEVER_EXPIRE,

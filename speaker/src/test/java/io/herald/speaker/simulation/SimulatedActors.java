@@ -114,16 +114,8 @@ final class SimulatedActors implements SpeakerOutput {
   @Override
   public void toAnnouncer(AnnouncerId id, AnnouncerCommand message) {
     if (!id.memberId().equals(context.memberId())) {
-      var request = (HandOverRequest) message;
       Machine to = world.machineAt(id.memberId().host());
-      var replyTo =
-          new Mailbox<AnnouncerCommand>(
-              machine.host(),
-              reply -> world.tell(to, machine, receiver -> request.replyTo().tell(reply)));
-      var command =
-          new ControllerCommand.HandOverRequested(
-              new HandOverRequest(request.assignment(), replyTo), Optional.empty());
-      world.tell(machine, to, receiver -> receiver.actors.toController(command));
+      world.tell(machine, to, handOver(to, (HandOverRequest) message));
     } else if (machine.isMember()) {
       deliver(
           cause,
@@ -133,6 +125,25 @@ final class SimulatedActors implements SpeakerOutput {
       // The sharding buffers messages until this speaker is a member.
       speaker.later(machine.memberFrom - world.now, () -> toAnnouncer(id, message));
     }
+  }
+
+  @Override
+  public void toNode(String node, HandOverRequest request) {
+    if (world.bug != Bug.HAND_OVERS_NEED_THE_CLUSTER) {
+      world.note(machine, world.machine(node), handOver(world.machine(node), request));
+    }
+  }
+
+  /** Returns the delivery of a request. The reply always goes through the cluster. */
+  private Consumer<Speaker> handOver(Machine to, HandOverRequest request) {
+    var replyTo =
+        new Mailbox<AnnouncerCommand>(
+            machine.host(),
+            reply -> world.tell(to, machine, receiver -> request.replyTo().tell(reply)));
+    var command =
+        new ControllerCommand.HandOverRequested(
+            new HandOverRequest(request.assignment(), replyTo), Optional.empty());
+    return receiver -> receiver.actors.toController(command);
   }
 
   private Receive<AnnouncerCommand> start(IpAddress address) {

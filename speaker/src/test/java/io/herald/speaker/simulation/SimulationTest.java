@@ -183,6 +183,30 @@ class SimulationTest {
     return twice;
   }
 
+  @Test
+  void onlyPodIsOnASilentNode_nodeReturns_itAnswersBeforeTheClusterReconnects() {
+    for (long seed = 1; seed <= 4; seed++) {
+      World world = new World(seed, 3, 6, Bug.NONE);
+      assertThat(answersOnItsReturn(world)).as("seed %d%n%s", seed, world.timeline).isTrue();
+    }
+    assertThat(answersOnItsReturn(new World(1, 3, 6, Bug.HAND_OVERS_NEED_THE_CLUSTER))).isFalse();
+  }
+
+  /** Returns whether a node answers for an address that the plan gave it during its silence. */
+  private static boolean answersOnItsReturn(World world) {
+    IpAddress address = world.addresses.get(0);
+    Machine silent = world.machines.get(2);
+    world.services.serveOnlyOn(world.machines.get(0), address);
+    world.lease.server = world.machines.get(0);
+    world.run(20_000 * World.MS);
+    cut(world, 2, true);
+    world.services.serveOnlyOn(silent, address);
+    world.run(3_500 * World.MS);
+    cut(world, 2, false);
+    world.run(600 * World.MS);
+    return silent.answers(address);
+  }
+
   /** Cuts or restores the links between the first {@code first} machines and the others. */
   private static void cut(World world, int first, boolean cut) {
     for (int one = 0; one < first; one++) {

@@ -103,6 +103,31 @@ class PlannedMoveIT {
     assertNothingLost(move, 1);
   }
 
+  /** A node that has been silent is in this state until TCP retransmits. */
+  @Test
+  void akkaDoesNotReachTheNewOwner_theAddressStillMoves() {
+    var move = begin("unreached", "externalTrafficPolicy: Cluster");
+    var lease =
+        lab.api().get("coordination.k8s.io/v1", "Lease", "herald-system", "herald-allocator");
+    var allocator = lab.node(lease.orElseThrow().at("/spec/holderIdentity").asText());
+    var other =
+        lab.nodes().stream()
+            .filter(node -> node != move.owner() && node != allocator)
+            .findFirst()
+            .orElseThrow();
+    var rule = "type filter hook input priority 0; tcp dport 7946 drop;";
+    other.namespace().run("nft", "table inet test { chain test { " + rule + " }; }").orThrow("nft");
+
+    try {
+      label(other, PREFERRED + "=yes");
+      awaitOwner(move, other);
+    } finally {
+      other.namespace().run("nft", "delete table inet test").orThrow("nft");
+    }
+
+    assertNothingLost(move, 1);
+  }
+
   /** Sets the same labels as {@code kubectl herald drain --wait}, one at a time. */
   @Test
   @Tag("gate")
