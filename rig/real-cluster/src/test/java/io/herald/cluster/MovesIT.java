@@ -498,6 +498,7 @@ class MovesIT extends TrafficFixture {
    * Sends TCP resets that belong to no connection. Large ones are paced, so that no queue
    * overflows.
    */
+  /** The sender has priority, because a busy machine could slow a flood down to the limit. */
   private void sendStrays(int count, int payload) {
     var script =
         "socket(S, AF_INET, SOCK_RAW, 6) or die; $payload = 'x' x %d; $to = sockaddr_in(0, inet_aton('%s'));"
@@ -505,7 +506,14 @@ class MovesIT extends TrafficFixture {
     cluster
         .clientHost()
         .namespace()
-        .run("perl", "-MSocket", "-e", script.formatted(payload, ADDRESS, count))
+        .run(
+            "nice",
+            "-n",
+            "-20",
+            "perl",
+            "-MSocket",
+            "-e",
+            script.formatted(payload, ADDRESS, count))
         .orThrow("perl");
   }
 }
