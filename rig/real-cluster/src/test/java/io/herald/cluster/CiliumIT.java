@@ -165,7 +165,11 @@ class CiliumIT {
     @Order(5)
     void ciliumItself_rewritesAClientsAffinityWithEachPacket() throws IOException {
       installAndServe();
-      var port = herald.kubectl("get service cluster -o jsonpath={..ports[?(@.port==7)].nodePort}");
+      herald.kubectl(
+          "patch service cluster -p {\"spec\":{\"allocateLoadBalancerNodePorts\":true}}");
+      // The second port is the echo port.
+      var port = herald.kubectl("get service cluster -o jsonpath={.spec.ports[1].nodePort}");
+      pause(3000);
       var server = new InetSocketAddress(b.host().addresses().ipv4(), Integer.parseInt(port));
 
       try (var opened = new Opened()) {
