@@ -178,13 +178,13 @@ class ManualIT {
   }
 
   private void type(Manual page, String written) {
+    var reserving = written.replaceAll("192\\.168\\.1\\.2(1\\d)=", "192.168.7.$1=");
     var command =
         written.startsWith("bin/")
-            ? written
+            ? reserving
                 .replace(README_RANGE, RANGE)
-                .replaceAll("192\\.168\\.1\\.2(1\\d)=", "192.168.7.$1=")
                 .replace(README_REGISTRY, "--built --cluster " + herald.cluster().id())
-            : written;
+            : reserving;
     var result = command.startsWith("curl ") ? onNode(command) : terminal.run(exports + command);
     if (command.startsWith("kubectl herald status")) {
       // The command exits with 1 while a speaker has a transient problem.
