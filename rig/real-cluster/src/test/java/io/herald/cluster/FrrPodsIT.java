@@ -147,12 +147,18 @@ class FrrPodsIT {
   @Test
   void nodeShutsDown_orHeraldIsRemoved_theRoutesAreWithdrawnBeforeFrrStops() {
     peer("enableGracefulRestart: true");
+    var before = sessions();
 
     // These nodes have no systemd. A kubelet that shuts down stops both pods at once too.
     herald.kubectl("cordon " + firstNode());
     herald.kubectl(OWN + "delete pods --wait=false --field-selector=spec.nodeName=" + firstNode());
     awaitNextHops(Set.of(cluster.nodes().get(1).host().addresses().ipv4()));
     herald.kubectl("uncordon " + firstNode());
+    // Only a new session shows that the new FRR runs. The next speaker can advertise through the
+    // old one until that stops.
+    await()
+        .atMost(TestCluster.WAIT_TIMEOUT)
+        .until(this::sessions, now -> now.size() == 2 && !now.equals(before));
     herald.awaitRoutes(router, ROUTE);
     herald.awaitSpeakers();
     herald.kubectl(AWAIT_FRR);
