@@ -54,8 +54,8 @@ public interface SpeakerOutput {
   void toNode(String node, List<Claim> claims);
 
   /**
-   * Asks one node to take an address. The message goes over the heartbeat sockets too. Any thread
-   * may call this method.
+   * Asks one node to take an address. The message goes over the heartbeat sockets, and may be lost.
+   * Any thread may call this method.
    */
   void toNode(String node, HandOverRequest request);
 }
