@@ -79,7 +79,8 @@ public final class TrialReplica {
 
   /**
    * Combines the replicated values of this node. A record counts only if the process of the last
-   * report wrote it, because a speaker that wrote no record may have run since.
+   * report wrote it, because a speaker that wrote no record may have run since. If this speaker's
+   * own report has already replaced that one, the record is all that is left, and counts.
    */
   static Predecessor predecessor(
       long ownProcess,
@@ -87,12 +88,14 @@ public final class TrialReplica {
       Optional<RouterReport> router,
       Optional<TrialRecord> trial) {
     return speaker
-        .filter(report -> report.process() != ownProcess)
         .map(
             report ->
-                new Predecessor(
-                    trial.filter(last -> last.process().equals(Long.toString(report.process()))),
-                    TrialRecord.Parts.of(TrialChecks.ofReports(report, router))))
+                report.process() == ownProcess
+                    ? new Predecessor(trial, TrialRecord.Parts.UNKNOWN)
+                    : new Predecessor(
+                        trial.filter(
+                            last -> last.process().equals(Long.toString(report.process()))),
+                        TrialRecord.Parts.of(TrialChecks.ofReports(report, router))))
         .orElse(Predecessor.UNKNOWN);
   }
 

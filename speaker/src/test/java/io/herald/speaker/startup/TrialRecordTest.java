@@ -79,8 +79,8 @@ class TrialRecordTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, true", "2, false", "3, false"})
-  void record_countsOnlyIfAnotherProcessWroteItAndTheLastReport(long reporter, boolean counts) {
+  @CsvSource({"1, true", "2, false", "3, true"})
+  void record_counts_unlessAnotherSpeakerHasReportedSince(long reporter, boolean counts) {
     var trial = Optional.of(TrialRecord.first("1", "A", false, Predecessor.UNKNOWN));
 
     var found = TrialReplica.predecessor(3, Optional.of(report(reporter)), Optional.empty(), trial);
