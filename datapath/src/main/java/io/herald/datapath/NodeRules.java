@@ -2,9 +2,11 @@ package io.herald.datapath;
 
 import io.herald.datapath.connections.ConnectionRules;
 import io.herald.datapath.pods.SilentPodDetector;
+import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -42,6 +44,12 @@ public record NodeRules(
   public void updateReports(Map<String, SpeakerReport> reports) {
     connectionRules.updateReports(reports);
     addressRules.updateReports(reports);
+  }
+
+  /** Replaces the allocator's table of announced addresses. */
+  public void updateAnnounced(List<NodeRulesAddress> table) {
+    connectionRules.updateAnnounced(table);
+    addressRules.updateTable(table);
   }
 
   public void updateNodes(NodeView nodes) {

@@ -51,7 +51,11 @@ final class NodeRulesAddressMapping {
           .addAllUnreadyPods(toProto(others.unready()))
           .addAllTerminatingPods(toProto(others.terminating()))
           .setUnprobed(!served.probed())
-          .addAllSampledPorts(served.sampledPorts());
+          .addAllSampledPorts(served.sampledPorts())
+          .setListsPodNodes(served.podNodes().isPresent());
+      served.podNodes().orElse(Set.of()).stream()
+          .sorted()
+          .forEach(node -> entry.addPodNodes(indexOf(node, nodes)));
       builder.addEntries(entry);
     }
     return builder.addAllNodes(nodes.keySet()).build();
@@ -73,9 +77,14 @@ final class NodeRulesAddressMapping {
           ServedPart.Pod.newBuilder()
               .setAddress(ProtoMapping.toProto(pod.address()))
               .setPort(pod.port())
-              .setNode(nodes.computeIfAbsent(pod.node(), unused -> nodes.size())));
+              .setNode(indexOf(pod.node(), nodes)));
     }
     return builder.build();
+  }
+
+  /** Returns the index of a node in a part's list of nodes, to which it is added if necessary. */
+  private static int indexOf(String node, Map<String, Integer> nodes) {
+    return nodes.computeIfAbsent(node, unused -> nodes.size());
   }
 
   static Table.Part<NodeRulesAddress> fromProto(ServedPart part) {
@@ -107,7 +116,13 @@ final class NodeRulesAddressMapping {
                     fromProto(entry.getTerminatingPodsList())))
             : Optional.empty(),
         !entry.getUnprobed(),
-        List.copyOf(entry.getSampledPortsList()));
+        List.copyOf(entry.getSampledPortsList()),
+        entry.getListsPodNodes()
+            ? Optional.of(
+                entry.getPodNodesList().stream()
+                    .map(nodes::get)
+                    .collect(Collectors.toUnmodifiableSet()))
+            : Optional.empty());
   }
 
   private static Set<IpAddress> fromProto(List<ByteString> pods) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeRulesAddressMappingTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void portOfRelease020_mayHaveAffinity_ifItIsSelective(boolean selective) {
+  void portWithoutTheFieldForAffinity_mayHaveAffinity_ifItIsSelective(boolean selective) {
     var port = ServedPart.Port.newBuilder().setProtocol("TCP").setPort(80).setSelective(selective);
     var part =
         ServedPart.newBuilder()

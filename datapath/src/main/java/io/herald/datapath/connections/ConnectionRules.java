@@ -10,6 +10,7 @@ import io.herald.datapath.kernel.Nft;
 import io.herald.datapath.kernel.script.NftNames;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.NodeRulesStatus;
@@ -53,6 +54,7 @@ public final class ConnectionRules implements AutoCloseable {
   private final StaleConnections staleConnections = new StaleConnections();
   private final Loop loop = new Loop("herald-datapath", this::round);
   private final AtomicReference<Inputs> inputs = new AtomicReference<>(Inputs.NONE);
+  private volatile List<NodeRulesAddress> announced = List.of();
   private volatile NodeRulesStatus status = NodeRulesStatus.STARTING;
   private volatile Optional<Ruleset> activeRuleset = Optional.empty();
   private volatile RingStatus ringStatus = RingStatus.NONE;
@@ -122,6 +124,11 @@ public final class ConnectionRules implements AutoCloseable {
   /** Replaces the plan, which lists the layer 2 addresses whose connections must survive a move. */
   public void updatePlan(Plan plan) {
     update(old -> new Inputs(old.table(), plan, old.reports(), old.nodes()));
+  }
+
+  /** Replaces the table of announced addresses, which says on which nodes their pods are. */
+  public void updateAnnounced(List<NodeRulesAddress> table) {
+    announced = table;
   }
 
   public RingStatus ringStatus() {
@@ -214,6 +221,7 @@ public final class ConnectionRules implements AutoCloseable {
     }
     if (!unfinished && inputs.get().equals(current)) {
       activeRuleset.ifPresent(staleConnections::delete);
+      reconciler.forgetEnded(announced);
       progress.markIdle();
       LockSupport.parkNanos(this, reconciler.nanosUntilNextRound());
     }

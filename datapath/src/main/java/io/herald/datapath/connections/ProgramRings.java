@@ -3,6 +3,7 @@ package io.herald.datapath.connections;
 import io.herald.datapath.connections.routing.RuleLayout;
 import io.herald.datapath.connections.routing.Target;
 import io.herald.datapath.kernel.host.Device;
+import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,17 +34,25 @@ final class ProgramRings implements RingKernel {
    */
   static final Duration LINGER = Duration.ofMinutes(1);
 
+  /** The shortest pause between two readings of the program's connections. */
+  private static final Duration FORGET_PAUSE = Duration.ofSeconds(1);
+
+  /** A reading is followed by a pause of at least this many times its duration. */
+  private static final int FORGET_PAUSE_FACTOR = 20;
+
   private final Path folder;
   private final LongSupplier clock;
   private Optional<ProgramInstaller> installer = Optional.empty();
   private String problem = "";
   private long failedAt;
   private long neededAt;
+  private long forgetAt;
 
   /** Creates an instance that pins the program in a folder at the root of a BPF file system. */
   ProgramRings(Path folder, LongSupplier clock) {
     this.folder = folder;
     this.clock = clock;
+    forgetAt = clock.getAsLong();
     markNeeded();
   }
 
@@ -91,6 +101,33 @@ final class ProgramRings implements RingKernel {
       log.info("installed the eBPF program that passes packets between nodes");
     }
     problem = "";
+  }
+
+  /**
+   * Makes the program forget the connections that this node can no longer serve, if that is due.
+   * Their packets would otherwise come back to this node, which drops them. The announcing node
+   * then keeps those packets, and its pod resets the connections.
+   *
+   * <p>Cilium serves no connection of a pod that has left its Service, but kube-proxy does, so a
+   * connection stays for as long as conntrack knows it.
+   *
+   * @param vacated returns the addresses with policy {@code Local} that have no pod on this node
+   */
+  void forgetEnded(Supplier<Set<IpAddress>> vacated) {
+    long begun = clock.getAsLong();
+    if (installer.isEmpty() || begun - forgetAt < 0) {
+      return;
+    }
+    try {
+      Set<IpAddress> addresses = vacated.get();
+      if (!addresses.isEmpty()) {
+        installer.orElseThrow().forget(addresses);
+      }
+    } catch (IOException e) {
+      log.debug("cannot delete the eBPF program's ended connections", e);
+    }
+    long took = clock.getAsLong() - begun;
+    forgetAt = begun + Math.max(FORGET_PAUSE.toNanos(), FORGET_PAUSE_FACTOR * took);
   }
 
   /**

@@ -85,6 +85,17 @@ final class Bpf implements AutoCloseable {
     return this;
   }
 
+  /** Returns an argument of 32 bits, as the kernel has left it. */
+  int number(int offset) {
+    return memory.getInt(offset);
+  }
+
+  /** Sets an argument to the buffer to which another one points. */
+  Bpf sameBuffer(int offset, int other) {
+    memory.setLong(offset, memory.getLong(other));
+    return this;
+  }
+
   /** Returns the buffer to which an argument points, as the kernel has left it. */
   Pointer result(int offset) {
     return memory.getPointer(offset);

@@ -7,9 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * An eBPF hash map that is pinned to a file, so that the next speaker finds its entries. Keys and
@@ -20,12 +22,21 @@ public final class BpfMap implements AutoCloseable {
   private static final int LOOKUP = 1;
   private static final int UPDATE = 2;
   private static final int DELETE = 3;
-  private static final int NEXT_KEY = 4;
+  private static final int LOOKUP_BATCH = 24;
   private static final int HASH = 1;
   private static final int LRU_HASH = 9;
   private static final int NO_PREALLOC = 1;
   private static final int KEY = 8;
   private static final int VALUE = 16;
+
+  // The arguments of a batch. The kernel writes the position at which the next batch starts.
+  private static final int BATCH_START = 0;
+  private static final int BATCH_END = 8;
+  private static final int BATCH_KEYS = 16;
+  private static final int BATCH_VALUES = 24;
+  private static final int BATCH_COUNT = 32;
+  private static final int BATCH_MAP = 36;
+  private static final int BATCH_SIZE = 256;
 
   private final BpfMapType type;
   private final int fd;
@@ -61,7 +72,12 @@ public final class BpfMap implements AutoCloseable {
   }
 
   public Optional<ByteBuffer> get(ByteBuffer key) throws IOException {
-    return ask(LOOKUP, key.array(), type.valueBytes());
+    try (Bpf call = new Bpf(key.capacity() + type.valueBytes())) {
+      call.number(0, fd).buffer(KEY, key.array()).buffer(VALUE, new byte[type.valueBytes()]);
+      return run(call, LOOKUP)
+          ? Optional.of(wrap(call.result(VALUE).getByteArray(0, type.valueBytes())))
+          : Optional.empty();
+    }
   }
 
   public void put(ByteBuffer key, ByteBuffer value) throws IOException {
@@ -71,38 +87,55 @@ public final class BpfMap implements AutoCloseable {
   }
 
   public void remove(ByteBuffer key) throws IOException {
-    ask(DELETE, key.array(), 0);
+    try (Bpf call = new Bpf(key.capacity())) {
+      run(call.number(0, fd).buffer(KEY, key.array()), DELETE);
+    }
   }
 
-  /** Returns all keys. The map must have no key that consists of zeros. */
-  public Set<ByteBuffer> keys() throws IOException {
+  /**
+   * Returns the keys that match. They are read in batches, because a walk from key to key starts
+   * again whenever the program has deleted the last one.
+   */
+  public Set<ByteBuffer> keys(Predicate<ByteBuffer> wanted) throws IOException {
     Set<ByteBuffer> keys = new HashSet<>();
-    // The kernel answers a key that the map lacks with the first key.
-    Optional<ByteBuffer> key = ask(NEXT_KEY, new byte[type.keyBytes()], type.keyBytes());
-    while (key.isPresent()) {
-      keys.add(key.get());
-      key = ask(NEXT_KEY, key.get().array(), type.keyBytes());
+    byte[] batch = new byte[BATCH_SIZE * type.keyBytes()];
+    byte[] values = new byte[BATCH_SIZE * type.valueBytes()];
+    try (Bpf call = new Bpf(Long.BYTES + batch.length + values.length)) {
+      call.buffer(BATCH_END, new byte[Long.BYTES])
+          .sameBuffer(BATCH_START, BATCH_END)
+          .buffer(BATCH_KEYS, batch)
+          .buffer(BATCH_VALUES, values)
+          .number(BATCH_MAP, fd);
+      for (boolean more = true; more; ) {
+        more = run(call.number(BATCH_COUNT, BATCH_SIZE), LOOKUP_BATCH);
+        int length = call.number(BATCH_COUNT) * type.keyBytes();
+        call.result(BATCH_KEYS).read(0, batch, 0, length);
+        for (int from = 0; from < length; from += type.keyBytes()) {
+          ByteBuffer key = wrap(Arrays.copyOfRange(batch, from, from + type.keyBytes()));
+          if (wanted.test(key)) {
+            keys.add(key);
+          }
+        }
+      }
     }
     return keys;
   }
 
-  /** Runs a command on a key. The result is empty if the kernel finds no entry. */
-  private Optional<ByteBuffer> ask(int command, byte[] key, int answerBytes) throws IOException {
-    try (Bpf call = new Bpf(key.length + answerBytes)) {
-      call.number(0, fd).buffer(KEY, key);
-      if (answerBytes == 0) {
-        call.run(command);
-        return Optional.empty();
-      }
-      call.buffer(VALUE, new byte[answerBytes]).run(command);
-      byte[] answer = call.result(VALUE).getByteArray(0, answerBytes);
-      return Optional.of(ByteBuffer.wrap(answer).order(ByteOrder.LITTLE_ENDIAN));
+  /** Runs a command, and returns false if the kernel finds no entry, or no further one. */
+  private static boolean run(Bpf call, int command) throws IOException {
+    try {
+      call.run(command);
+      return true;
     } catch (Bpf.Refusal e) {
       if (e.errno == Bpf.ENOENT) {
-        return Optional.empty();
+        return false;
       }
       throw e;
     }
+  }
+
+  private static ByteBuffer wrap(byte[] bytes) {
+    return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
   @Override

@@ -25,6 +25,8 @@ import java.util.Set;
  * @param probed whether the address's pods may be probed, which any of its Services can forbid
  * @param sampledPorts the TCP ports at which a node reports clients that get no answer. They belong
  *     to the Services that have a ready pod and that the forwarding check can probe
+ * @param podNodes the nodes that have a pod of the address, ready or not. The Optional is empty
+ *     unless all its Services have policy {@code Local}, so that no other node can serve it
  */
 public record NodeRulesAddress(
     IpAddress address,
@@ -34,7 +36,8 @@ public record NodeRulesAddress(
     Optional<IpAddress> gateway,
     Optional<OtherPods> otherPods,
     boolean probed,
-    List<Integer> sampledPorts)
+    List<Integer> sampledPorts,
+    Optional<Set<String>> podNodes)
     implements AddressEntry {
 
   /** Creates an entry that lists only the ready pods. */
@@ -44,12 +47,39 @@ public record NodeRulesAddress(
       List<Cidr> pingSources,
       List<Port> ports,
       Optional<IpAddress> gateway) {
-    this(address, virtualMac, pingSources, ports, gateway, Optional.empty(), true, List.of());
+    this(
+        address,
+        virtualMac,
+        pingSources,
+        ports,
+        gateway,
+        Optional.empty(),
+        true,
+        List.of(),
+        Optional.empty());
   }
 
   public NodeRulesAddress withSampledPorts(List<Integer> next) {
     return new NodeRulesAddress(
-        address, virtualMac, pingSources, ports, gateway, otherPods, probed, next);
+        address, virtualMac, pingSources, ports, gateway, otherPods, probed, next, podNodes);
+  }
+
+  public NodeRulesAddress withPodNodes(Set<String> next) {
+    return new NodeRulesAddress(
+        address,
+        virtualMac,
+        pingSources,
+        ports,
+        gateway,
+        otherPods,
+        probed,
+        sampledPorts,
+        Optional.of(Set.copyOf(next)));
+  }
+
+  /** Returns whether the address has policy {@code Local}, and no pod on this node. */
+  public boolean lacksLocalPod(String node) {
+    return podNodes.isPresent() && !podNodes.get().contains(node);
   }
 
   /** Returns the IP addresses of all pods, or empty if this entry may lack some. */

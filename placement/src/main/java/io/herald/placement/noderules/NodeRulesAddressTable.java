@@ -48,7 +48,8 @@ public final class NodeRulesAddressTable {
   /**
    * The size limit for each of the parts in which the table of announced addresses is replicated,
    * so that a part fits into one Akka message. Each source range counts as one, and so does each
-   * combination of a ready pod and a port, and each address in {@link OtherPods}.
+   * combination of a ready pod and a port, each address in {@link OtherPods}, and each node with
+   * pods.
    */
   public static final int MAX_PER_PART = 3000;
 
@@ -170,8 +171,8 @@ public final class NodeRulesAddressTable {
    * Returns the table entry of each announced address. The table is replicated in parts, and if a
    * part would exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges.
    * For those addresses, the nodes neither avoid pods on dead nodes nor answer ping. The other
-   * pods, and then the sampled ports, get only the space that is left, so that they never displace
-   * those features.
+   * pods, and then the sampled ports and the nodes with pods, get only the space that is left, so
+   * that they never displace those features.
    */
   List<NodeRulesAddress> entries() {
     Map<IpAddress, Integer> sizes = new HashMap<>();
@@ -210,13 +211,17 @@ public final class NodeRulesAddressTable {
               others.filter(pods -> reserve(used, address, pods.size())),
               holdingServices.getOrDefault(address, List.of()).stream()
                   .allMatch(service -> service.exposure().probed()),
-              List.of()));
+              List.of(),
+              Optional.empty()));
     }
     for (IpAddress address : smallestFirst) {
       List<Integer> ports = sampledPorts(address);
       if (reserve(used, address, (ports.size() + PORTS_PER_UNIT - 1) / PORTS_PER_UNIT)) {
         entries.put(address, entries.get(address).withSampledPorts(ports));
       }
+      podNodes(address)
+          .filter(nodes -> reserve(used, address, nodes.size()))
+          .ifPresent(nodes -> entries.put(address, entries.get(address).withPodNodes(nodes)));
     }
     return List.copyOf(entries.values());
   }
@@ -235,6 +240,17 @@ public final class NodeRulesAddressTable {
         .distinct()
         .sorted()
         .toList();
+  }
+
+  /** Returns the nodes that have a pod of an address, if all its Services have policy Local. */
+  private Optional<Set<String>> podNodes(IpAddress address) {
+    List<Service> services = holdingServices.get(address);
+    return services.isEmpty() || !services.stream().allMatch(Service::localTrafficOnly)
+        ? Optional.empty()
+        : Optional.of(
+            services.stream()
+                .flatMap(service -> snapshot.endpointsOf(service.key()).nodes().stream())
+                .collect(Collectors.toSet()));
   }
 
   /** Reserves space in the part of an address, and returns false if there is not enough. */

@@ -178,13 +178,7 @@ class NodeRulesAddressTableTest {
     probed = false;
     add(1, "false");
 
-    var part =
-        new Table.Part<>(
-            new PlanVersion(1, 1),
-            new IncrementalAddressTable(PassCheck.never()).update(input(), Set.of()));
-    var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
-
-    assertThat(read.entries()).extracting(NodeRulesAddress::probed).containsExactly(true, false);
+    assertThat(replicated()).extracting(NodeRulesAddress::probed).containsExactly(true, false);
   }
 
   @ParameterizedTest
@@ -202,13 +196,34 @@ class NodeRulesAddressTableTest {
         add(1, "false"),
         new Endpoints(ready, new TreeSet<>(ready ? Set.of("a") : Set.<String>of())));
 
+    assertThat(replicated().get(0).sampledPorts()).isEqualTo(sampled ? List.of(80) : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, ready, false",
+    "true, terminating, false",
+    "true, other, true",
+    "false, other, false"
+  })
+  void node_lacksALocalPod_onlyWithPolicyLocalAndWithoutAnyEndpoint(
+      boolean policyLocal, String node, boolean lacks) throws IOException {
+    local = policyLocal;
+    var ready = new TreeSet<>(Set.of("ready"));
+    endpoints.put(add(1, "false"), new Endpoints(true, ready, ready, Map.of("terminating", 0)));
+
+    assertThat(replicated().get(0).lacksLocalPod(node)).isEqualTo(lacks);
+  }
+
+  /** Returns the table as a speaker receives it. */
+  private List<NodeRulesAddress> replicated() throws IOException {
     var part =
         new Table.Part<>(
             new PlanVersion(1, 1),
             new IncrementalAddressTable(PassCheck.never()).update(input(), Set.of()));
-    var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
-
-    assertThat(read.entries().get(0).sampledPorts()).isEqualTo(sampled ? List.of(80) : List.of());
+    return ReplicatedCodecs.NODE_RULES_PART
+        .read(ReplicatedCodecs.NODE_RULES_PART.write(part))
+        .entries();
   }
 
   @Test

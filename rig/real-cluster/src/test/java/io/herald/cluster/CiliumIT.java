@@ -175,7 +175,7 @@ class CiliumIT {
       try (var opened = new Opened()) {
         var byPod = new HashMap<String, Socket>();
         for (int i = 0; i < 30; i++) {
-          var socket = opened.add(connect(server));
+          var socket = opened.add(connect(server, 0));
           byPod.put(podOf(socket), socket);
         }
         assertThat(byPod).hasSizeGreaterThan(1);
@@ -185,22 +185,9 @@ class CiliumIT {
           pause(3000);
           held.getValue().getOutputStream().write('?');
           assertThat(held.getValue().getInputStream().read()).isEqualTo('?');
-          assertThat(podOf(opened.add(connect(server)))).isEqualTo(held.getKey());
+          assertThat(podOf(opened.add(connect(server, 0)))).isEqualTo(held.getKey());
         }
       }
-    }
-
-    private Socket connect(InetSocketAddress server) {
-      return cluster
-          .clientHost()
-          .namespace()
-          .call(
-              () -> {
-                var socket = new Socket();
-                socket.setSoTimeout(5000);
-                socket.connect(server, 5000);
-                return socket;
-              });
     }
 
     private static String podOf(Socket socket) throws IOException {

@@ -139,6 +139,13 @@ abstract class CiliumProgramCases extends CiliumFixture {
         });
   }
 
+  @Test
+  @Order(4)
+  void lastLocalPodVanishes_itsConnectionsAreReset() {
+    installAndServe();
+    assertResetWhenTheLastLocalPodVanishes("with Cilium");
+  }
+
   /** The flood overflows the tables of recent connections. It goes to unused ports. */
   @Test
   @Order(4)
@@ -246,11 +253,7 @@ abstract class CiliumProgramCases extends CiliumFixture {
     assertTakeoversWait("without the program", List.of(1500));
     var echo = new InetSocketAddress(ADDRESS, Target.ECHO_PORT);
     try (var busy = open();
-        var idle =
-            cluster
-                .clientHost()
-                .namespace()
-                .call(() -> new Socket(echo.getAddress(), echo.getPort()))) {
+        var idle = connect(echo, 0)) {
       idle.setSoTimeout((int) RESET_LIMIT.toMillis());
       var replies =
           new BufferedReader(

@@ -214,12 +214,26 @@ class InterruptionsIT extends TrafficFixture {
       assertSurvive("without dup, a move", () -> workload.announceFrom(b, targets));
       assertSurvive("without dup, the announcing node is silent", () -> silence(a, 1500));
       assertThat(announcers()).doesNotContain(a);
+      assertSurvive(
+          "without dup, the last pod of a node leaves its Service", this::relabelThePodOfA);
+      assertResetWhenTheLastLocalPodVanishes("without dup");
       settle();
       assertReset("without dup, the node stays dead", a, a::powerOff);
     } finally {
       repair();
+      herald.kubectl("delete pods -l app=retired --wait=false");
       herald.uninstall();
     }
+  }
+
+  /** Takes the pod out of its Services and leaves it running. Its replacement starts 5 s later. */
+  private void relabelThePodOfA() {
+    herald.kubectl("cordon " + a);
+    herald.kubectl(
+        "label pods -l app=server app=retired --overwrite --field-selector=spec.nodeName=" + a);
+    await().until(() -> herald.awaitAnnouncer(ADDRESS) != a);
+    pause(5000);
+    herald.kubectl("uncordon " + a);
   }
 
   @Test

@@ -156,6 +156,36 @@ abstract class TrafficFixture {
     }
   }
 
+  /**
+   * Ends the only pod of node a so that its clients are not told. With policy Local, the addresses
+   * move meanwhile, and node a can no longer reset the connections.
+   */
+  void assertResetWhenTheLastLocalPodVanishes(String where) {
+    settle();
+    var name =
+        herald
+            .kubectl(
+                "get pods -l app=server -o jsonpath={.items[0].metadata.name} --field-selector=spec.nodeName="
+                    + a)
+            .strip();
+    var pod = cluster.machine(a).pod(name);
+    pod.drop("output", "tcp flags & (fin | rst) != 0");
+    var local = targets.stream().filter(target -> target.policy() == Target.Policy.Local).toList();
+    try (var connections = OpenConnections.open(cluster.clientHost(), local, 10)) {
+      herald.kubectl("cordon " + a);
+      herald.kubectl("delete pod --wait=false " + name);
+      pod.process().destroyForcibly();
+      herald.kubectl("wait --for=delete --timeout=60s pod/" + name);
+      long begun = System.nanoTime();
+      var outcomes = connections.end(RECOVERY);
+      var what = where + ", a node's last pod vanishes";
+      assertThat(outcomes).as(what).isNotEmpty().allMatch(outcome -> outcome.resetAt().isPresent());
+      printResets(what, outcomes, begun);
+    } finally {
+      herald.kubectl("uncordon " + a);
+    }
+  }
+
   static void printResets(String what, List<Outcome> outcomes, long begun) {
     long last =
         outcomes.stream()
@@ -237,6 +267,11 @@ abstract class TrafficFixture {
 
   /** Connects to a port of the target, always from the same port of the client. */
   Socket connectFromFixedPort(Target target, int port) {
+    return connect(target.port(port), 20_000 + targets.indexOf(target));
+  }
+
+  /** Connects from a port of the client, which is any port if it is 0. */
+  Socket connect(InetSocketAddress server, int clientPort) {
     return cluster
         .clientHost()
         .namespace()
@@ -245,8 +280,8 @@ abstract class TrafficFixture {
               var socket = new Socket();
               socket.setReuseAddress(true);
               socket.setSoTimeout(15_000);
-              socket.bind(new InetSocketAddress(20_000 + targets.indexOf(target)));
-              socket.connect(target.port(port), 5000);
+              socket.bind(new InetSocketAddress(clientPort));
+              socket.connect(server, 5000);
               return socket;
             });
   }

@@ -164,8 +164,7 @@ public final class ReplicaStartup {
             }),
         "spread");
     children.spawn(
-        TableReplica.NODE_RULES.followRefreshed(
-            table -> rules.addressRules().updateTable(table.entries())),
+        TableReplica.NODE_RULES.followRefreshed(table -> rules.updateAnnounced(table.entries())),
         "served");
   }
 

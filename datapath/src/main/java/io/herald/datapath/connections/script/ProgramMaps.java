@@ -6,6 +6,7 @@ import io.herald.datapath.kernel.script.BpfMapType;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
+import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.VirtualMacUse;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -60,6 +61,20 @@ public final class ProgramMaps {
    */
   static BpfMapType recent(IpFamily family) {
     return connections("recent", family, 1 << 15);
+  }
+
+  /** Returns the maps whose keys are connections. */
+  public static List<BpfMapType> connections(IpFamily family) {
+    return List.of(open(family), recent(family));
+  }
+
+  /** Returns the connection that a key of one of those maps stands for. */
+  public static TcpConnection connection(ByteBuffer key, IpFamily family) {
+    byte[] source = new byte[family.bits() / Byte.SIZE];
+    byte[] destination = new byte[source.length];
+    ByteBuffer ports = ByteBuffer.wrap(key.array()).get(source).get(destination);
+    return new TcpConnection(
+        IpAddress.of(source), ports.getChar(), IpAddress.of(destination), ports.getChar());
   }
 
   /** IPv6 gets a quarter of the capacity, because a map takes its memory even if it is unused. */

@@ -161,7 +161,8 @@ public final class PodLedger {
         Optional.empty(),
         Optional.of(NodeRulesAddress.OtherPods.NONE),
         entry.probed(),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   private void recordEntry(NodeRulesAddress before, NodeRulesAddress after, long now) {

@@ -245,7 +245,8 @@ final class LedgerScenario {
                     new OtherPods(
                         Set.copyOf(pods("local")), others, Set.copyOf(pods("terminating")))),
             !kind.equals("unprobed"),
-            List.of());
+            List.of(),
+            Optional.empty());
     if (kind.equals("wider")) {
       var other =
           new NodeRulesAddress(ADDRESS.next(), false, List.of(), List.of(), Optional.empty());

@@ -261,7 +261,8 @@ class PodLedgerTest {
             Optional.empty(),
             Optional.of(OtherPods.NONE),
             true,
-            List.of());
+            List.of(),
+            Optional.empty());
     Sweep full = ledger.newSweep(Set.of(), PodDecisions.empty(), 0);
     ledger.update(
         AddressMap.of(List.of(entry), NodeRulesAddress::address),

@@ -21,6 +21,7 @@ import io.herald.lab.network.Sleep;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
+import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
@@ -44,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -63,6 +65,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @NeedsRoot
 class RingProgramIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TWO_READINGS = Duration.ofSeconds(3);
   private static final IpFamily IPV4 = IpFamily.IPV4;
   private static final int PROG_LOAD = 5;
   private static final int LINK_CREATE = 28;
@@ -120,7 +123,13 @@ class RingProgramIT {
             });
     started.updateReports(
         network.names().stream().collect(Collectors.toMap(name -> name, this::report)));
-    var owner = List.of(new Candidate("a", LinkSelection.ALL));
+    started.updatePlan(planWithOwner("a"));
+    started.updateTable(List.of());
+    rules.put(node, started);
+  }
+
+  private static Plan planWithOwner(String node) {
+    var owner = List.of(new Candidate(node, LinkSelection.ALL));
     var assignments =
         Stream.of(IpFamily.values())
             .map(SpreadNetwork::address)
@@ -128,9 +137,7 @@ class RingProgramIT {
                 each ->
                     new Assignment(each, new TreeSet<>(), owner, 1, false, List.of(), List.of()))
             .toList();
-    started.updatePlan(Plan.of(new PlanVersion(1, 1), assignments, List.of()));
-    started.updateTable(List.of());
-    rules.put(node, started);
+    return Plan.of(new PlanVersion(1, 1), assignments, List.of());
   }
 
   /**
@@ -260,6 +267,37 @@ class RingProgramIT {
     assertThat(servers(idleForLonger)).containsOnly("a");
 
     List.of(busy, idle, idleForLonger).forEach(each -> assertSurviveEveryMove(each, "a"));
+  }
+
+  /** The connections fill more than one of the batches in which the speaker reads them. */
+  @ParameterizedTest
+  @EnumSource(IpFamily.class)
+  void lastLocalPodEnds_onlyThenAreItsConnectionsReset(IpFamily family) {
+    startAll();
+    var connections = network.connect(family, 300);
+    var address = SpreadNetwork.address(family);
+    var entry = new NodeRulesAddress(address, false, List.of(), List.of(), Optional.empty());
+    var withoutPod = List.of(entry.withPodNodes(Set.of("b")));
+    var a = rules.get("a");
+    network.announce("b");
+    a.updatePlan(planWithOwner("b"));
+    a.updateAnnounced(withoutPod);
+    Sleep.during(TWO_READINGS);
+    assertThat(servers(connections)).as("while conntrack knows them").containsOnly("a");
+
+    a.updateAnnounced(List.of(entry.withPodNodes(Set.of("a", "b"))));
+    network.node("a").run("conntrack", "-F").orThrow("conntrack");
+    Sleep.during(TWO_READINGS);
+    assertThat(servers(connections)).as("while the node has a pod").containsOnly("a");
+
+    network.nft(
+        "a",
+        "table inet test { chain test { type filter hook input priority 0; tcp dport 80 drop; }; }\n");
+    network.node("a").run("conntrack", "-F").orThrow("conntrack");
+    a.updateAnnounced(withoutPod);
+    for (Socket connection : connections) {
+      assertThat(SpreadNetwork.request(connection, "?", 1)).contains("reset");
+    }
   }
 
   @Test
