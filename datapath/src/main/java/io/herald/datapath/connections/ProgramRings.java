@@ -34,11 +34,11 @@ final class ProgramRings implements RingKernel {
    */
   static final Duration LINGER = Duration.ofMinutes(1);
 
-  /** The shortest pause between two readings of the program's connections. */
-  private static final Duration FORGET_PAUSE = Duration.ofSeconds(1);
-
-  /** A reading is followed by a pause of at least this many times its duration. */
-  private static final int FORGET_PAUSE_FACTOR = 20;
+  // The program's connections are read at an interval of 20 times the last reading's duration,
+  // within these bounds. The upper one matters if the process was paused during that reading.
+  private static final int READING_FACTOR = 20;
+  private static final Duration MIN_READING_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAX_READING_INTERVAL = Duration.ofSeconds(30);
 
   private final Path folder;
   private final LongSupplier clock;
@@ -126,8 +126,9 @@ final class ProgramRings implements RingKernel {
     } catch (IOException e) {
       log.debug("cannot delete the eBPF program's ended connections", e);
     }
-    long took = clock.getAsLong() - begun;
-    forgetAt = begun + Math.max(FORGET_PAUSE.toNanos(), FORGET_PAUSE_FACTOR * took);
+    long interval =
+        Math.min(READING_FACTOR * (clock.getAsLong() - begun), MAX_READING_INTERVAL.toNanos());
+    forgetAt = begun + Math.max(interval, MIN_READING_INTERVAL.toNanos());
   }
 
   /**
