@@ -100,7 +100,8 @@ public final class ClientAgent {
         handle.sendPacket(HexFormat.of().parseHex(words[1]));
         yield "";
       }
-      case "answered" -> answered(words[1], IpAddress.parse(words[2]));
+      case "answered" -> answered(words[1], IpAddress.parse(words[2]), 500);
+      case "awaited" -> answered(words[1], IpAddress.parse(words[2]), 10_000);
       case "watch-arp" -> watchArp();
       case "arp" -> arpTimes.size() + " " + Rates.peak(List.copyOf(arpTimes));
       case "watch-announcements" -> watchAnnouncements();
@@ -152,11 +153,11 @@ public final class ClientAgent {
   /**
    * Sends a frame, and returns whether any host answers for {@code target} within half a second.
    */
-  private String answered(String hex, IpAddress target)
+  private String answered(String hex, IpAddress target, int millis)
       throws PcapNativeException, NotOpenException, InterruptedException {
     expectAnswerFor(target);
     handle.sendPacket(HexFormat.of().parseHex(hex));
-    return String.valueOf(hits.tryAcquire(500, TimeUnit.MILLISECONDS));
+    return String.valueOf(hits.tryAcquire(millis, TimeUnit.MILLISECONDS));
   }
 
   /** Starts recording when ARP packets arrive; "arp" returns their number and the peak rate. */

@@ -73,7 +73,7 @@ class WireIT {
   @Test
   void withdrawn_isNotAnswered() {
     lan.nodeA.ask("announce " + V4);
-    assertThat(lan.station().ask("answered " + arpRequest(V4) + " " + V4)).isEqualTo("true");
+    assertThat(lan.station().ask("awaited " + arpRequest(V4) + " " + V4)).isEqualTo("true");
     lan.nodeA.ask("withdraw " + V4);
     assertThat(lan.station().ask("answered " + arpRequest(V4) + " " + V4)).isEqualTo("false");
     assertThat(lan.nodeA.ask("stats " + V4)).isEqualTo("null");
@@ -144,7 +144,7 @@ class WireIT {
   void announcementsStopped_stillAnswers_butYieldsWithoutDefense() {
     lan.nodeA.ask("announce " + V4);
     lan.nodeA.ask("stop-announcing " + V4);
-    assertThat(lan.station().ask("answered " + arpRequest(V4) + " " + V4)).isEqualTo("true");
+    assertThat(lan.station().ask("awaited " + arpRequest(V4) + " " + V4)).isEqualTo("true");
     String before = lan.nodeA.ask("stats " + V4);
     lan.nodeB().ask("announce " + V4);
     await().until(() -> !lan.nodeA.ask("stats " + V4).contains("conflictsSeen=0"));
@@ -216,8 +216,9 @@ class WireIT {
   @Test
   void addressConflictProbe_isAnswered() {
     lan.nodeA.ask("announce " + V4);
+    lan.clientResolves(V4, Lan.MAC_A);
     String probe = hex(ArpPacket.probe(CLIENT, IpAddress.parse(V4)));
-    assertThat(lan.station().ask("answered " + probe + " " + V4)).isEqualTo("true");
+    assertThat(lan.station().ask("awaited " + probe + " " + V4)).isEqualTo("true");
   }
 
   @Test
@@ -230,8 +231,8 @@ class WireIT {
     EthernetFrame with = NeighborSolicitation.unicastRequest(CLIENT, own, nodeA, target);
     EthernetFrame without =
         new EthernetFrame(nodeA, CLIENT, new NeighborSolicitation(own, target, target, null));
-    assertThat(lan.station().ask("answered " + hex(with) + " " + V6)).isEqualTo("true");
-    assertThat(lan.station().ask("answered " + hex(without) + " " + V6)).isEqualTo("true");
+    assertThat(lan.station().ask("awaited " + hex(with) + " " + V6)).isEqualTo("true");
+    assertThat(lan.station().ask("awaited " + hex(without) + " " + V6)).isEqualTo("true");
   }
 
   @Test
@@ -241,7 +242,7 @@ class WireIT {
     String vlan7 = plain.substring(0, 24) + "81000007" + plain.substring(24);
     String priority = plain.substring(0, 24) + "8100e000" + plain.substring(24);
     assertThat(lan.station().ask("answered " + vlan7 + " " + V4)).isEqualTo("false");
-    assertThat(lan.station().ask("answered " + priority + " " + V4)).isEqualTo("true");
+    assertThat(lan.station().ask("awaited " + priority + " " + V4)).isEqualTo("true");
   }
 
   @Test
