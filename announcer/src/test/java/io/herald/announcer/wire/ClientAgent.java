@@ -150,9 +150,7 @@ public final class ClientAgent {
     return "answers=%d per-second=%d".formatted(answers, answers * 1_000_000L / micros);
   }
 
-  /**
-   * Sends a frame, and returns whether any host answers for {@code target} within half a second.
-   */
+  /** Sends a frame, and returns whether any host answers for {@code target} in time. */
   private String answered(String hex, IpAddress target, int millis)
       throws PcapNativeException, NotOpenException, InterruptedException {
     expectAnswerFor(target);
