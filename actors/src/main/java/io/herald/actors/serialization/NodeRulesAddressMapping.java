@@ -8,6 +8,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.OtherPods;
+import io.herald.model.noderules.NodeRulesAddress.PodNodes;
 import io.herald.model.report.VirtualMacStatus;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.table.Table;
@@ -53,9 +54,13 @@ final class NodeRulesAddressMapping {
           .setUnprobed(!served.probed())
           .addAllSampledPorts(served.sampledPorts())
           .setListsPodNodes(served.podNodes().isPresent());
-      served.podNodes().orElse(Set.of()).stream()
-          .sorted()
-          .forEach(node -> entry.addPodNodes(indexOf(node, nodes)));
+      served
+          .podNodes()
+          .ifPresent(
+              pods ->
+                  entry
+                      .addAllPodNodes(indexesOf(pods.running(), nodes))
+                      .addAllUnreadyNodes(indexesOf(pods.unready(), nodes)));
       builder.addEntries(entry);
     }
     return builder.addAllNodes(nodes.keySet()).build();
@@ -85,6 +90,14 @@ final class NodeRulesAddressMapping {
   /** Returns the index of a node in a part's list of nodes, to which it is added if necessary. */
   private static int indexOf(String node, Map<String, Integer> nodes) {
     return nodes.computeIfAbsent(node, unused -> nodes.size());
+  }
+
+  private static List<Integer> indexesOf(Set<String> names, Map<String, Integer> nodes) {
+    return names.stream().sorted().map(name -> indexOf(name, nodes)).toList();
+  }
+
+  private static Set<String> namesOf(List<Integer> indexes, List<String> nodes) {
+    return indexes.stream().map(nodes::get).collect(Collectors.toSet());
   }
 
   static Table.Part<NodeRulesAddress> fromProto(ServedPart part) {
@@ -119,9 +132,9 @@ final class NodeRulesAddressMapping {
         List.copyOf(entry.getSampledPortsList()),
         entry.getListsPodNodes()
             ? Optional.of(
-                entry.getPodNodesList().stream()
-                    .map(nodes::get)
-                    .collect(Collectors.toUnmodifiableSet()))
+                new PodNodes(
+                    namesOf(entry.getPodNodesList(), nodes),
+                    namesOf(entry.getUnreadyNodesList(), nodes)))
             : Optional.empty());
   }
 

@@ -54,7 +54,7 @@ public final class ConnectionRules implements AutoCloseable {
   private final StaleConnections staleConnections = new StaleConnections();
   private final Loop loop = new Loop("herald-datapath", this::round);
   private final AtomicReference<Inputs> inputs = new AtomicReference<>(Inputs.NONE);
-  private volatile List<NodeRulesAddress> announced = List.of();
+  private final EndedConnections endedConnections;
   private volatile NodeRulesStatus status = NodeRulesStatus.STARTING;
   private volatile Optional<Ruleset> activeRuleset = Optional.empty();
   private volatile RingStatus ringStatus = RingStatus.NONE;
@@ -70,6 +70,7 @@ public final class ConnectionRules implements AutoCloseable {
       Supplier<Consumer<List<PathProbe>>> senders,
       Duration silentNodeTimeout) {
     this.nft = nft;
+    endedConnections = new EndedConnections(node, programFolder);
     reconciler =
         new Reconciler(
             node,
@@ -104,6 +105,7 @@ public final class ConnectionRules implements AutoCloseable {
     ConnectionRules rules =
         new ConnectionRules(node, nft, programFolder, senders, silentNodeTimeout);
     rules.loop.start();
+    rules.endedConnections.start();
     return rules;
   }
 
@@ -124,11 +126,12 @@ public final class ConnectionRules implements AutoCloseable {
   /** Replaces the plan, which lists the layer 2 addresses whose connections must survive a move. */
   public void updatePlan(Plan plan) {
     update(old -> new Inputs(old.table(), plan, old.reports(), old.nodes()));
+    endedConnections.updatePlan(plan);
   }
 
   /** Replaces the table of announced addresses, which says on which nodes their pods are. */
   public void updateAnnounced(List<NodeRulesAddress> table) {
-    announced = table;
+    endedConnections.updateTable(table);
   }
 
   public RingStatus ringStatus() {
@@ -221,7 +224,6 @@ public final class ConnectionRules implements AutoCloseable {
     }
     if (!unfinished && inputs.get().equals(current)) {
       activeRuleset.ifPresent(staleConnections::delete);
-      reconciler.forgetEnded(announced);
       progress.markIdle();
       LockSupport.parkNanos(this, reconciler.nanosUntilNextRound());
     }
@@ -250,5 +252,6 @@ public final class ConnectionRules implements AutoCloseable {
   @Override
   public void close() {
     loop.close();
+    endedConnections.close();
   }
 }

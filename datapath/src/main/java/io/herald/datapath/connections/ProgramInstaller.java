@@ -6,14 +6,12 @@ import io.herald.datapath.connections.routing.Target;
 import io.herald.datapath.connections.script.ProgramMaps;
 import io.herald.datapath.connections.script.RingProgram;
 import io.herald.datapath.kernel.BpfMap;
-import io.herald.datapath.kernel.Conntrack;
 import io.herald.datapath.kernel.IngressProgram;
 import io.herald.datapath.kernel.host.Device;
 import io.herald.datapath.kernel.script.BpfMapType;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
-import io.herald.model.net.TcpConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -136,22 +134,6 @@ final class ProgramInstaller implements AutoCloseable {
         .get(ProgramMaps.peerKey(interfaceIndex, family, peer))
         .map(time -> time.getLong(0))
         .orElse(0L);
-  }
-
-  /** Makes the program forget the connections to some addresses, unless conntrack knows them. */
-  void forget(Set<IpAddress> destinations) throws IOException {
-    for (IpFamily family : IpFamily.values()) {
-      for (BpfMapType type : ProgramMaps.connections(family)) {
-        BpfMap map = maps.get(type);
-        Map<TcpConnection, ByteBuffer> keys = new HashMap<>();
-        map.keys(key -> destinations.contains(ProgramMaps.connection(key, family).destination()))
-            .forEach(key -> keys.put(ProgramMaps.connection(key, family), key));
-        keys.keySet().removeAll(Conntrack.find(keys.keySet()).keySet());
-        for (ByteBuffer key : keys.values()) {
-          map.remove(key);
-        }
-      }
-    }
   }
 
   private void writeAddresses(Target target, long newOnesSearchFrom) throws IOException {

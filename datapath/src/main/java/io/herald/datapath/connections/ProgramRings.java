@@ -3,7 +3,6 @@ package io.herald.datapath.connections;
 import io.herald.datapath.connections.routing.RuleLayout;
 import io.herald.datapath.connections.routing.Target;
 import io.herald.datapath.kernel.host.Device;
-import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,25 +32,17 @@ final class ProgramRings implements RingKernel {
    */
   static final Duration LINGER = Duration.ofMinutes(1);
 
-  // The program's connections are read at an interval of 20 times the last reading's duration,
-  // within these bounds. The upper one matters if the process was paused during that reading.
-  private static final int READING_FACTOR = 20;
-  private static final Duration MIN_READING_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration MAX_READING_INTERVAL = Duration.ofSeconds(30);
-
   private final Path folder;
   private final LongSupplier clock;
   private Optional<ProgramInstaller> installer = Optional.empty();
   private String problem = "";
   private long failedAt;
   private long neededAt;
-  private long forgetAt;
 
   /** Creates an instance that pins the program in a folder at the root of a BPF file system. */
   ProgramRings(Path folder, LongSupplier clock) {
     this.folder = folder;
     this.clock = clock;
-    forgetAt = clock.getAsLong();
     markNeeded();
   }
 
@@ -101,34 +91,6 @@ final class ProgramRings implements RingKernel {
       log.info("installed the eBPF program that passes packets between nodes");
     }
     problem = "";
-  }
-
-  /**
-   * Makes the program forget the connections that this node can no longer serve, if that is due.
-   * Their packets would otherwise come back to this node, which drops them. The announcing node
-   * then keeps those packets, and its pod resets the connections.
-   *
-   * <p>Cilium serves no connection of a pod that has left its Service, but kube-proxy does, so a
-   * connection stays for as long as conntrack knows it.
-   *
-   * @param vacated returns the addresses with policy {@code Local} that have no pod on this node
-   */
-  void forgetEnded(Supplier<Set<IpAddress>> vacated) {
-    long begun = clock.getAsLong();
-    if (installer.isEmpty() || begun - forgetAt < 0) {
-      return;
-    }
-    try {
-      Set<IpAddress> addresses = vacated.get();
-      if (!addresses.isEmpty()) {
-        installer.orElseThrow().forget(addresses);
-      }
-    } catch (IOException e) {
-      log.debug("cannot delete the eBPF program's ended connections", e);
-    }
-    long interval =
-        Math.min(READING_FACTOR * (clock.getAsLong() - begun), MAX_READING_INTERVAL.toNanos());
-    forgetAt = begun + Math.max(interval, MIN_READING_INTERVAL.toNanos());
   }
 
   /**

@@ -13,7 +13,6 @@ import io.herald.datapath.kernel.Nft;
 import io.herald.datapath.kernel.host.HostState;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
-import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
@@ -349,25 +348,6 @@ final class Reconciler {
     } else {
       program.suspend(cause);
     }
-  }
-
-  /**
-   * Has the eBPF program forget the connections that have lost their pods. An address that the plan
-   * offers to this node is left alone, because the table may be older than the plan.
-   */
-  void forgetEnded(List<NodeRulesAddress> announced) {
-    Plan plan = observed.inputs().plan();
-    program.forgetEnded(
-        () ->
-            announced.stream()
-                .filter(entry -> entry.lacksLocalPod(node))
-                .map(NodeRulesAddress::address)
-                .filter(
-                    address ->
-                        plan.assignment(address)
-                            .filter(planned -> !planned.hasCandidate(node))
-                            .isPresent())
-                .collect(Collectors.toSet()));
   }
 
   void removeRules() throws IOException, InterruptedException {

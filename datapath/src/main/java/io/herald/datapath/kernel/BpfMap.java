@@ -64,7 +64,12 @@ public final class BpfMap implements AutoCloseable {
         Bpf.pin(created.fd, file);
       }
     }
-    return new BpfMap(type, Bpf.open(file));
+    return openPinned(folder, type);
+  }
+
+  /** Opens the map that is pinned in a folder, and fails if there is none. */
+  public static BpfMap openPinned(Path folder, BpfMapType type) throws IOException {
+    return new BpfMap(type, Bpf.open(folder.resolve(type.fileName())));
   }
 
   public int fd() {

@@ -25,8 +25,8 @@ import java.util.Set;
  * @param probed whether the address's pods may be probed, which any of its Services can forbid
  * @param sampledPorts the TCP ports at which a node reports clients that get no answer. They belong
  *     to the Services that have a ready pod and that the forwarding check can probe
- * @param podNodes the nodes that have a pod of the address, ready or not. The Optional is empty
- *     unless all its Services have policy {@code Local}, so that no other node can serve it
+ * @param podNodes the nodes that have a pod of the address. The Optional is empty unless all its
+ *     Services have policy {@code Local}, so that no other node can serve it
  */
 public record NodeRulesAddress(
     IpAddress address,
@@ -37,7 +37,7 @@ public record NodeRulesAddress(
     Optional<OtherPods> otherPods,
     boolean probed,
     List<Integer> sampledPorts,
-    Optional<Set<String>> podNodes)
+    Optional<PodNodes> podNodes)
     implements AddressEntry {
 
   /** Creates an entry that lists only the ready pods. */
@@ -64,7 +64,7 @@ public record NodeRulesAddress(
         address, virtualMac, pingSources, ports, gateway, otherPods, probed, next, podNodes);
   }
 
-  public NodeRulesAddress withPodNodes(Set<String> next) {
+  public NodeRulesAddress withPodNodes(PodNodes next) {
     return new NodeRulesAddress(
         address,
         virtualMac,
@@ -74,12 +74,7 @@ public record NodeRulesAddress(
         otherPods,
         probed,
         sampledPorts,
-        Optional.of(Set.copyOf(next)));
-  }
-
-  /** Returns whether the address has policy {@code Local}, and no pod on this node. */
-  public boolean lacksLocalPod(String node) {
-    return podNodes.isPresent() && !podNodes.get().contains(node);
+        Optional.of(next));
   }
 
   /** Returns the IP addresses of all pods, or empty if this entry may lack some. */
@@ -123,6 +118,23 @@ public record NodeRulesAddress(
 
     public int size() {
       return ready.size() + unready.size() + terminating.size();
+    }
+  }
+
+  /**
+   * The nodes that have a pod of an address.
+   *
+   * @param running the nodes whose pods serve or are terminating
+   * @param unready the other nodes. Their pods are not ready, and may have ended
+   */
+  public record PodNodes(Set<String> running, Set<String> unready) {
+    public PodNodes {
+      running = Set.copyOf(running);
+      unready = Set.copyOf(unready);
+    }
+
+    public int size() {
+      return running.size() + unready.size();
     }
   }
 

@@ -7,6 +7,7 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.OtherPods;
+import io.herald.model.noderules.NodeRulesAddress.PodNodes;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.routing.RoutedAddress;
@@ -243,14 +244,23 @@ public final class NodeRulesAddressTable {
   }
 
   /** Returns the nodes that have a pod of an address, if all its Services have policy Local. */
-  private Optional<Set<String>> podNodes(IpAddress address) {
+  private Optional<PodNodes> podNodes(IpAddress address) {
     List<Service> services = holdingServices.get(address);
-    return services.isEmpty() || !services.stream().allMatch(Service::localTrafficOnly)
-        ? Optional.empty()
-        : Optional.of(
-            services.stream()
-                .flatMap(service -> snapshot.endpointsOf(service.key()).nodes().stream())
-                .collect(Collectors.toSet()));
+    if (services.isEmpty() || !services.stream().allMatch(Service::localTrafficOnly)) {
+      return Optional.empty();
+    }
+    Set<String> running = new HashSet<>();
+    Set<String> unready = new HashSet<>();
+    for (Service service : services) {
+      Endpoints endpoints = snapshot.endpointsOf(service.key());
+      for (String node : endpoints.nodes()) {
+        boolean mayHaveEnded =
+            endpoints.unreadyNodes().contains(node) && !endpoints.servingNodes().contains(node);
+        (mayHaveEnded ? unready : running).add(node);
+      }
+    }
+    unready.removeAll(running);
+    return Optional.of(new PodNodes(running, unready));
   }
 
   /** Reserves space in the part of an address, and returns false if there is not enough. */

@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeRulesAddressTableTest {
   private final Map<ServiceKey, Service> services = new HashMap<>();
@@ -200,19 +201,28 @@ class NodeRulesAddressTableTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "true, ready, false",
-    "true, terminating, false",
-    "true, other, true",
-    "false, other, false"
-  })
-  void node_lacksALocalPod_onlyWithPolicyLocalAndWithoutAnyEndpoint(
-      boolean policyLocal, String node, boolean lacks) throws IOException {
+  @ValueSource(booleans = {true, false})
+  void nodesOfThePods_areListed_onlyWithPolicyLocal(boolean policyLocal) throws IOException {
     local = policyLocal;
     var ready = new TreeSet<>(Set.of("ready"));
-    endpoints.put(add(1, "false"), new Endpoints(true, ready, ready, Map.of("terminating", 0)));
+    endpoints.put(
+        add(1, "false"),
+        new Endpoints(
+            true,
+            ready,
+            ready,
+            Map.of("terminating", 0, "unready", 0),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            false,
+            Set.of("unready"),
+            Set.of()));
 
-    assertThat(replicated().get(0).lacksLocalPod(node)).isEqualTo(lacks);
+    var expected = new NodeRulesAddress.PodNodes(Set.of("ready", "terminating"), Set.of("unready"));
+    assertThat(replicated().get(0).podNodes())
+        .isEqualTo(Optional.of(expected).filter(any -> policyLocal));
   }
 
   /** Returns the table as a speaker receives it. */

@@ -21,6 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The tests of {@link CiliumIT} for the modes in which Cilium replaces kube-proxy, and the eBPF
@@ -139,11 +141,38 @@ abstract class CiliumProgramCases extends CiliumFixture {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Order(4)
+  void lastLocalPodVanishes_itsConnectionsAreReset(boolean deleted) {
+    installAndServe();
+    assertResetWhenTheLastLocalPodVanishes("with Cilium", deleted);
+  }
+
   @Test
   @Order(4)
-  void lastLocalPodVanishes_itsConnectionsAreReset() {
+  void lastLocalPodIsNotReady_itsConnectionsSurviveTheMove() {
     installAndServe();
-    assertResetWhenTheLastLocalPodVanishes("with Cilium");
+    var name =
+        herald
+            .kubectl(
+                "get pods -o jsonpath={.items[0].metadata.name} --field-selector=spec.nodeName="
+                    + a)
+            .strip();
+    try {
+      assertSurvive(
+          "a node's last pod fails its readiness probe",
+          () -> {
+            cluster.machine(a).pod(name).drop("input", "tcp dport " + Target.WEB_PORT);
+            herald.kubectl("wait --for=condition=Ready=false --timeout=60s pod/" + name);
+            await()
+                .until(() -> cluster.answerers().of(ADDRESS).filter(node -> node != a).isPresent());
+            pause(8000);
+          });
+    } finally {
+      herald.kubectl("delete pod " + name);
+      workload.scale(3);
+    }
   }
 
   /** The flood overflows the tables of recent connections. It goes to unused ports. */

@@ -216,7 +216,7 @@ class InterruptionsIT extends TrafficFixture {
       assertThat(announcers()).doesNotContain(a);
       assertSurvive(
           "without dup, the last pod of a node leaves its Service", this::relabelThePodOfA);
-      assertResetWhenTheLastLocalPodVanishes("without dup");
+      assertResetWhenTheLastLocalPodVanishes("without dup", false);
       settle();
       assertReset("without dup, the node stays dead", a, a::powerOff);
     } finally {

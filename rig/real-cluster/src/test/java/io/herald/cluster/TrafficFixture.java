@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -158,31 +159,45 @@ abstract class TrafficFixture {
 
   /**
    * Ends the only pod of node a so that its clients are not told. With policy Local, the addresses
-   * move meanwhile, and node a can no longer reset the connections.
+   * then move, and node a can no longer reset the connections.
+   *
+   * @param deleted whether the pod is deleted. Otherwise Kubernetes can go on listing it
    */
-  void assertResetWhenTheLastLocalPodVanishes(String where) {
+  void assertResetWhenTheLastLocalPodVanishes(String where, boolean deleted) {
     settle();
-    var name =
-        herald
-            .kubectl(
-                "get pods -l app=server -o jsonpath={.items[0].metadata.name} --field-selector=spec.nodeName="
-                    + a)
-            .strip();
-    var pod = cluster.machine(a).pod(name);
-    pod.drop("output", "tcp flags & (fin | rst) != 0");
-    var local = targets.stream().filter(target -> target.policy() == Target.Policy.Local).toList();
-    try (var connections = OpenConnections.open(cluster.clientHost(), local, 10)) {
+    var values =
+        Map.of(
+            "NAME", "last", "NODE", a.name(), "LABELS", "app: server", "SERVER", Workload.server());
+    herald.apply(Templates.read("pod.yaml", values));
+    try {
+      herald.kubectl("wait --for=condition=Ready --timeout=90s pod/last");
+      // The cordon keeps the Deployment's new pod away, and moves no address with a UDP port.
       herald.kubectl("cordon " + a);
-      herald.kubectl("delete pod --wait=false " + name);
-      pod.process().destroyForcibly();
-      herald.kubectl("wait --for=delete --timeout=60s pod/" + name);
-      long begun = System.nanoTime();
-      var outcomes = connections.end(RECOVERY);
-      var what = where + ", a node's last pod vanishes";
-      assertThat(outcomes).as(what).isNotEmpty().allMatch(outcome -> outcome.resetAt().isPresent());
-      printResets(what, outcomes, begun);
+      herald.kubectl("delete pods -l pod-template-hash --field-selector=spec.nodeName=" + a);
+      herald.kubectl("rollout status --timeout=90s deployment/server");
+      var pod = cluster.machine(a).pod("last");
+      pod.drop("output", "tcp flags & (fin | rst) != 0");
+      var local = targets.stream().filter(each -> each.policy() == Target.Policy.Local).toList();
+      try (var connections = OpenConnections.open(cluster.clientHost(), local, 10)) {
+        if (deleted) {
+          herald.kubectl("delete pod --wait=false last");
+        }
+        long begun = System.nanoTime();
+        pod.process().destroyForcibly();
+        pause(1000);
+        var outcomes = connections.end(RECOVERY);
+        boolean listed = herald.kubectl("get endpointslices -o yaml").contains("name: last");
+        var what =
+            "%s, a node's last pod vanishes and is %s"
+                .formatted(where, listed ? "still listed" : "unlisted");
+        assertThat(outcomes).as(what).isNotEmpty().allMatch(each -> each.resetAt().isPresent());
+        printResets(what, outcomes, begun);
+      }
     } finally {
+      herald.kubectl("delete pod last --ignore-not-found");
       herald.kubectl("uncordon " + a);
+      workload.scale(0);
+      workload.scale(3);
     }
   }
 

@@ -19,9 +19,12 @@ import io.herald.datapath.kernel.script.BpfAssembler;
 import io.herald.lab.network.Namespace;
 import io.herald.lab.network.Sleep;
 import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.NodeRulesAddress.OtherPods;
+import io.herald.model.noderules.NodeRulesAddress.PodNodes;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
@@ -56,6 +59,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -65,7 +69,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @NeedsRoot
 class RingProgramIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration TWO_READINGS = Duration.ofSeconds(3);
   private static final IpFamily IPV4 = IpFamily.IPV4;
   private static final int PROG_LOAD = 5;
   private static final int LINK_CREATE = 28;
@@ -271,33 +274,70 @@ class RingProgramIT {
 
   /** The connections fill more than one of the batches in which the speaker reads them. */
   @ParameterizedTest
-  @EnumSource(IpFamily.class)
-  void lastLocalPodEnds_onlyThenAreItsConnectionsReset(IpFamily family) {
+  @CsvSource({"IPV4, false", "IPV6, false", "IPV4, true", "IPV6, true"})
+  void lastLocalPodEnds_onlyThenAreItsConnectionsReset(IpFamily family, boolean staysListed) {
     startAll();
+    var untracked = network.connect(family, 1);
     var connections = network.connect(family, 300);
-    var address = SpreadNetwork.address(family);
-    var entry = new NodeRulesAddress(address, false, List.of(), List.of(), Optional.empty());
-    var withoutPod = List.of(entry.withPodNodes(Set.of("b")));
     var a = rules.get("a");
     network.announce("b");
     a.updatePlan(planWithOwner("b"));
-    a.updateAnnounced(withoutPod);
-    Sleep.during(TWO_READINGS);
+    network.nft("a", dropInput("tcp sport " + untracked.get(0).getLocalPort()));
+    network
+        .node("a")
+        .run("conntrack", "-D", "-p", "tcp", "--sport", "" + untracked.get(0).getLocalPort())
+        .orThrow("conntrack");
+    a.updateAnnounced(tableWithUnreadyPods(family, Set.of()));
+    assertThat(servers(untracked).get(0)).contains("reset");
     assertThat(servers(connections)).as("while conntrack knows them").containsOnly("a");
 
-    a.updateAnnounced(List.of(entry.withPodNodes(Set.of("a", "b"))));
-    network.node("a").run("conntrack", "-F").orThrow("conntrack");
-    Sleep.during(TWO_READINGS);
-    assertThat(servers(connections)).as("while the node has a pod").containsOnly("a");
-
+    var pod = family == IPV4 ? IpAddress.parse("10.0.0.3") : IpAddress.parse("fd00::3");
     network.nft(
-        "a",
-        "table inet test { chain test { type filter hook input priority 0; tcp dport 80 drop; }; }\n");
+        "c",
+        "table inet pings { chain count { type filter hook input priority 0; icmp type echo-request counter; icmpv6 type echo-request counter; }; }\n");
+    a.updateAnnounced(tableWithUnreadyPods(family, Set.of(pod)));
     network.node("a").run("conntrack", "-F").orThrow("conntrack");
-    a.updateAnnounced(withoutPod);
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                network
+                    .node("c")
+                    .run("nft", "list table inet pings")
+                    .output()
+                    .matches("(?s).*packets [2-9].*"));
+    assertThat(servers(connections)).as("while the pod answers pings").containsOnly("a");
+
+    network.nft("a", dropInput("tcp dport 80"));
+    network.node("a").run("conntrack", "-F").orThrow("conntrack");
+    if (staysListed) {
+      network.nft("c", dropInput("icmp type echo-request") + dropInput("icmpv6 type echo-request"));
+    } else {
+      a.updateAnnounced(tableWithUnreadyPods(family, Set.of()));
+    }
     for (Socket connection : connections) {
       assertThat(SpreadNetwork.request(connection, "?", 1)).contains("reset");
     }
+  }
+
+  private static String dropInput(String match) {
+    return "table inet test { chain test { type filter hook input priority 0; %s drop; }; }\n"
+        .formatted(match);
+  }
+
+  /** Returns a table in which node b has a ready pod, and node a has only these. */
+  private static List<NodeRulesAddress> tableWithUnreadyPods(IpFamily family, Set<IpAddress> pods) {
+    return List.of(
+        new NodeRulesAddress(
+            SpreadNetwork.address(family),
+            false,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.of(new OtherPods(Set.of(), pods, Set.of())),
+            true,
+            List.of(),
+            Optional.of(new PodNodes(Set.of("b"), pods.isEmpty() ? Set.of() : Set.of("a")))));
   }
 
   @Test
