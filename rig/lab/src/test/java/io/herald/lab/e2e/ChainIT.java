@@ -239,9 +239,10 @@ class ChainIT {
     assertThat(cluster.ingress("borrowed")).containsExactly(address);
   }
 
+  /** No other test uses these ranges, so Herald keeps none of their addresses for a former user. */
   @Test
   void rangeMovedAndServiceCreated_inOneApply_getsAndKeepsAnAddressInBothRanges() {
-    cluster.configure(
+    var range =
         """
         apiVersion: v1
         kind: ConfigMap
@@ -249,16 +250,20 @@ class ChainIT {
         data:
           config: |
             address-pools:
-            - {name: default, protocol: layer2, addresses: [192.168.1.215-192.168.1.225]}
+            - {name: default, protocol: layer2, addresses: [192.168.1.%d-192.168.1.%d]}
         ---
-        """
-            + Cluster.service("prompt"));
-    assertThat(cluster.serve("prompt")).isEqualTo("192.168.1.215");
+        """;
+    cluster.configure(
+        range.formatted(160, 170) + Cluster.service("earlier", "loadBalancerIP: 192.168.1.170"));
+    cluster.serve("earlier");
+
+    cluster.configure(range.formatted(165, 175) + Cluster.service("prompt"));
+    assertThat(cluster.serve("prompt")).isEqualTo("192.168.1.165");
 
     // Only the new configuration contains this address.
-    cluster.configure(Cluster.service("later", "loadBalancerIP: 192.168.1.225"));
+    cluster.configure(Cluster.service("later", "loadBalancerIP: 192.168.1.175"));
     cluster.serve("later");
-    assertThat(cluster.ingress("prompt")).containsExactly("192.168.1.215");
+    assertThat(cluster.ingress("prompt")).containsExactly("192.168.1.165");
   }
 
   @Test
