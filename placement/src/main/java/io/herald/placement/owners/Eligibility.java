@@ -12,6 +12,7 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
 import io.herald.model.report.ServiceProxies;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.TakeoverHarm;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
@@ -309,17 +310,43 @@ final class Eligibility {
 
   private List<AddressUser> users(IpAddress address, SortedSet<ServiceKey> services) {
     Optional<AddressPool> pool = pools.covering(address);
-    List<String> holder =
-        input.previous().assignment(address).flatMap(this::holder).map(List::of).orElse(List.of());
+    Optional<Assignment> before = input.previous().assignment(address);
     return services.stream()
         .map(snapshot.services()::get)
         .filter(Objects::nonNull)
-        .map(service -> user(service, pool, holder))
+        .map(service -> user(service, pool, before))
         .toList();
   }
 
-  private AddressUser user(Service service, Optional<AddressPool> pool, List<String> holder) {
-    Endpoints endpoints = snapshot.endpointsOf(service.key()).forAnnouncers(holder);
+  /**
+   * Returns a Service's endpoints, in which an address's holder counts as ready if it is tolerated.
+   * Pods that are not ready are tolerated only if a move would cut connections. They may have
+   * failed their own readiness probe, and new clients would then wait for nothing.
+   */
+  private Endpoints endpoints(Service service, Assignment before) {
+    Endpoints all = snapshot.endpointsOf(service.key());
+    return all.forAnnouncers(
+        holder(before)
+            .filter(all.toleratedNodes()::contains)
+            .filter(node -> !all.unreadyNodes().contains(node) || !movesHarmlessly(before))
+            .stream()
+            .toList());
+  }
+
+  private boolean movesHarmlessly(Assignment planned) {
+    Map<String, SpeakerReport> reports = new HashMap<>();
+    input.speakers().forEach(report -> reports.put(report.node(), report));
+    return TakeoverHarm.ofFirstStandby(planned, reports, reports::containsKey)
+        .filter(harm -> !harm.cutsConnections())
+        .isPresent();
+  }
+
+  private AddressUser user(
+      Service service, Optional<AddressPool> pool, Optional<Assignment> before) {
+    Endpoints endpoints =
+        before
+            .map(planned -> endpoints(service, planned))
+            .orElseGet(() -> snapshot.endpointsOf(service.key()));
     List<SelectedNodes> matching =
         pool.map(this::covering).orElse(List.of()).stream()
             .filter(nodes -> service.isSelectedBy(nodes.advertisement().serviceSelectors()))

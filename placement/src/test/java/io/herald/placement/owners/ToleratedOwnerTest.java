@@ -60,6 +60,13 @@ class ToleratedOwnerTest {
   }
 
   @Test
+  void ownerWhosePodIsNotReady_losesTheAddressAtOnce_ifItsConnectionsSurvive() {
+    site.ring("a", "b").ring("b", "a");
+
+    play("c", "9::ready:a 10:a:ready:a 11::ready:a 12::unready:b");
+  }
+
+  @Test
   void silentOwner_keepsItsStandby_whoseTakeoverStands() {
     play("c", "9::ready:a 10:a:unready:a");
     assertThat(site.candidates(VIP)).containsExactly("a", "b");
