@@ -41,7 +41,7 @@ public final class Cilium {
   private static final String HELM = "rig/real-cluster/helm/install";
   private static final String ACCOUNT = "CN=system:serviceaccount:kube-system:";
   private static final Pattern WORKLOAD = Pattern.compile("(?m)^kind: (DaemonSet|Deployment)$");
-  private static final Duration START_LIMIT = Duration.ofMinutes(5);
+  private static final Duration START_LIMIT = Duration.ofMinutes(10);
 
   private final Path programs = folderOf(BUILD);
   private final Path helm = folderOf(HELM).resolve("helm");
