@@ -85,9 +85,11 @@ public final class ControlPlane implements AutoCloseable {
         .programs()
         .forEach(
             (name, arguments) -> {
-              var command =
-                  Stream.concat(Stream.of(programs.resolve(name).toString()), arguments.stream())
-                      .toList();
+              // The control plane gets a high priority, because in a real cluster it does not wait
+              // for the nodes' programs. An EndpointSlice would otherwise lag seconds behind its
+              // pods.
+              var program = Stream.of("nice", "-n", "-10", programs.resolve(name).toString());
+              var command = Stream.concat(program, arguments.stream()).toList();
               daemons.put(
                   name,
                   new Daemon(
