@@ -11,6 +11,7 @@ import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.TimeBounds;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,12 @@ class MeshCutIT {
           "the address to follow its pod",
           Cluster.WAIT_TIMEOUT,
           () -> lab.announcer(address).filter(others.get(1)::equals));
+      // The first allocator can still move an address, through the heartbeat sockets.
+      Lab.poll(
+          "another speaker to hold the Lease",
+          Cluster.WAIT_TIMEOUT,
+          () ->
+              Optional.of(workload.awaitAllocator(Cluster.WAIT_TIMEOUT)).filter(others::contains));
       cluster.serveNew("later");
       assertThat(workload.awaitAllocator(Cluster.WAIT_TIMEOUT)).isIn(others);
     } finally {
