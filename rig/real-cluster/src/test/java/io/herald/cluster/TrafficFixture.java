@@ -176,9 +176,10 @@ abstract class TrafficFixture {
       herald.kubectl("delete pods -l pod-template-hash --field-selector=spec.nodeName=" + a);
       herald.kubectl("rollout status --timeout=90s deployment/server");
       var pod = cluster.machine(a).pod("last");
-      pod.drop("output", "tcp flags & (fin | rst) != 0");
       var local = targets.stream().filter(each -> each.policy() == Target.Policy.Local).toList();
       try (var connections = OpenConnections.open(cluster.clientHost(), local, 10)) {
+        // The pod may get SIGTERM before it is killed, and would then say goodbye to its clients.
+        pod.drop("output", "meta l4proto tcp");
         if (deleted) {
           herald.kubectl("delete pod --wait=false last");
         }
