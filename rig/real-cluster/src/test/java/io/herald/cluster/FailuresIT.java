@@ -31,6 +31,9 @@ class FailuresIT {
    */
   private static final double OUTAGE_MILLIS = 2500;
 
+  /** This cluster has no node rules, so a standby waits 5 s before it takes an address over. */
+  private static final double TAKEOVER_MILLIS = 5000 + OUTAGE_MILLIS;
+
   /** The target is 2 s. Kubernetes itself marks a dead node's pods not ready after 50 s. */
   private static final Duration USERS_BOUND = Duration.ofSeconds(25);
 
@@ -101,7 +104,7 @@ class FailuresIT {
               owner.host().isolate();
               awaitAnotherThan(owner);
             });
-    TimeBounds.assertOutageBelow(result.longestGapMillis(), OUTAGE_MILLIS, result);
+    TimeBounds.assertOutageBelow(result.longestGapMillis(), TAKEOVER_MILLIS, result);
     var next = herald.awaitAnnouncer(ADDRESS);
 
     owner.host().join();
@@ -214,7 +217,7 @@ class FailuresIT {
               owner.powerOff();
               awaitAnotherThan(owner);
             });
-    TimeBounds.assertOutageBelow(result.longestGapMillis(), OUTAGE_MILLIS, result);
+    TimeBounds.assertOutageBelow(result.longestGapMillis(), TAKEOVER_MILLIS, result);
     ServiceUsers.awaitNoLoss(client, ADDRESS, 80, TestCluster.WAIT_TIMEOUT);
     TimeBounds.assertBelow(
         "seconds until no request met the dead node's pod",
