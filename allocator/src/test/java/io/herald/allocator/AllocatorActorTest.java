@@ -138,6 +138,18 @@ class AllocatorActorTest {
     soon().untilAsserted(() -> assertThat(speaker.owner(address)).isIn((Object[]) nodes));
   }
 
+  /** Creates a Service, and waits until its last write is done and has been sent to the watches. */
+  private void serveFirstService() {
+    server.apply(service("seen"));
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(server.service("seen").conditions().values())
+                    .hasSize(2)
+                    .allMatch(ServiceCondition::holds));
+    server.settle();
+  }
+
   private AllocatorStatus status() {
     return statuses.get(statuses.size() - 1);
   }
@@ -227,13 +239,7 @@ class AllocatorActorTest {
 
   @Test
   void newService_causesOneStatusWriteWithConditionsAndOneEvent() {
-    server.apply(service("seen"));
-    soon()
-        .untilAsserted(
-            () ->
-                assertThat(server.service("seen").conditions().values())
-                    .hasSize(2)
-                    .allMatch(ServiceCondition::holds));
+    serveFirstService();
     int writes = server.written.size();
 
     server.apply(service("web"));
@@ -312,8 +318,7 @@ class AllocatorActorTest {
 
   @Test
   void statusRefusedByConflict_writtenFromNextSnapshotAndPlannedOnlyThen() {
-    server.apply(service("seen"));
-    awaitOwner(FIRST, "n1", "n2");
+    serveFirstService();
     server.failNextWrite(new StatusResult.Conflict());
 
     server.apply(service("web"));
