@@ -31,8 +31,8 @@ class FailuresIT {
    */
   private static final double OUTAGE_MILLIS = 2500;
 
-  /** This cluster has no node rules, so a standby waits 5 s before it takes an address over. */
-  private static final double TAKEOVER_MILLIS = 5000 + OUTAGE_MILLIS;
+  /** This cluster has no node rules, so a standby waits 5 s. The takeover gets one more second. */
+  private static final double TAKEOVER_MILLIS = 6000;
 
   /** The target is 2 s. Kubernetes itself marks a dead node's pods not ready after 50 s. */
   private static final Duration USERS_BOUND = Duration.ofSeconds(25);
