@@ -88,7 +88,8 @@ public final class AnnouncementController implements SpeakerOutput {
                   var announcerContext =
                       new AnnouncerContext(
                           node, out.memberId, wire, out, listener, System::nanoTime);
-                  AnnouncerActor.initSharding(context.getSystem(), announcerContext);
+                  var region = AnnouncerActor.initSharding(context.getSystem(), announcerContext);
+                  context.watchWith(region, ControllerCommand.Signal.SHARD_STOPPED);
                   TakeoverWarmUp.run();
                   var core = new AnnouncementCore(announcerContext, shard::shardStarted);
                   timers.startTimerWithFixedDelay(

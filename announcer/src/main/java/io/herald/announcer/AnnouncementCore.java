@@ -50,6 +50,12 @@ public final class AnnouncementCore {
 
   private static final Logger log = LoggerFactory.getLogger(AnnouncementCore.class);
 
+  private enum Shard {
+    STARTING,
+    RUNNING,
+    STOPPED
+  }
+
   private final AnnouncerContext context;
   private final Runnable onReady;
   private final SituationTracker tracker;
@@ -59,7 +65,7 @@ public final class AnnouncementCore {
   private final StandInDuty standIn;
   private final NodeShutdown nodeShutdown;
   private final PodShutdown podShutdown;
-  private boolean shardStarted;
+  private Shard shard = Shard.STARTING;
 
   /**
    * Creates the controller's logic.
@@ -71,7 +77,7 @@ public final class AnnouncementCore {
     this.context = context;
     this.onReady = onReady;
     tracker = new SituationTracker(context.node(), context.wire().announced(), context.nanoTime());
-    reconciliation = new Reconciliation(context, tracker, () -> shardStarted);
+    reconciliation = new Reconciliation(context, tracker, () -> shard == Shard.RUNNING);
     claims = new Claims(context, tracker, reconciliation);
     peers = new PeerChanges(context, tracker, reconciliation, claims);
     standIn = new StandInDuty(context, tracker, peers::states);
@@ -125,6 +131,7 @@ public final class AnnouncementCore {
     switch (signal) {
       case TICK -> onTick();
       case SHARD_STARTED -> onShardStarted();
+      case SHARD_STOPPED -> shard = Shard.STOPPED;
       case REANNOUNCE ->
           tracker.own().claims().forEach(claim -> context.wire().reannounce(claim.address()));
       case TELL_CHANGED -> {
@@ -168,8 +175,8 @@ public final class AnnouncementCore {
   }
 
   private void onShardStarted() {
-    if (!shardStarted) {
-      shardStarted = true;
+    if (shard == Shard.STARTING) {
+      shard = Shard.RUNNING;
       onReady.run();
       tracker.candidacies().forEach(reconciliation::reconcile);
       // Report the addresses that this node kept announcing while its actor system was replaced,
@@ -179,7 +186,7 @@ public final class AnnouncementCore {
   }
 
   private void onTick() {
-    if (!shardStarted) {
+    if (shard == Shard.STARTING) {
       requestShardStart();
     }
     standIn.update();

@@ -128,8 +128,9 @@ public final class AnnouncerActor {
   private static final EntityTypeKey<AnnouncerCommand> TYPE_KEY =
       EntityTypeKey.create(AnnouncerCommand.class, "announcer");
 
-  static void initSharding(ActorSystem<?> system, AnnouncerContext context) {
-    ClusterSharding.get(system)
+  /** Starts this speaker's shard region, and returns it. */
+  static ActorRef<?> initSharding(ActorSystem<?> system, AnnouncerContext context) {
+    return ClusterSharding.get(system)
         .init(
             Entity.of(TYPE_KEY, entity -> create(context, AnnouncerId.parse(entity.getEntityId())))
                 .withStopMessage(Stop.INSTANCE)

@@ -126,6 +126,8 @@ public sealed interface ControllerCommand {
      */
     REANNOUNCE,
     /** This speaker's shard is running, so announcers can start without the shard coordinator. */
-    SHARD_STARTED
+    SHARD_STARTED,
+    /** This speaker's shard has stopped for good, because its actor system is shutting down. */
+    SHARD_STOPPED
   }
 }

@@ -38,7 +38,7 @@ final class Reconciliation {
 
   private final AnnouncerContext context;
   private final SituationTracker tracker;
-  private final BooleanSupplier shardStarted;
+  private final BooleanSupplier shardRunning;
   private final HandOverPacing handOvers = new HandOverPacing();
 
   /**
@@ -55,10 +55,10 @@ final class Reconciliation {
   private final Map<IpAddress, ActorRef<AnnouncerCommand>> prestartedAnnouncers =
       new ConcurrentHashMap<>();
 
-  Reconciliation(AnnouncerContext context, SituationTracker tracker, BooleanSupplier shardStarted) {
+  Reconciliation(AnnouncerContext context, SituationTracker tracker, BooleanSupplier shardRunning) {
     this.context = context;
     this.tracker = tracker;
-    this.shardStarted = shardStarted;
+    this.shardRunning = shardRunning;
   }
 
   void retryPending() {
@@ -193,11 +193,11 @@ final class Reconciliation {
 
   /**
    * Makes this node stop answering for the address of {@code own}. If this speaker's shard is not
-   * running yet, no announcer can do that, so the address is withdrawn directly. Otherwise two
-   * nodes could both keep answering.
+   * running, as at startup and during a shutdown, no announcer can do that, so the address is
+   * withdrawn directly. Otherwise two nodes could both keep answering.
    */
   private void stop(Claim own, String reason) {
-    if (shardStarted.getAsBoolean()) {
+    if (shardRunning.getAsBoolean()) {
       send(own.address(), new AnnouncerActor.StopAnswering(own.epoch(), reason));
     } else {
       context.stop(own, reason);
@@ -306,10 +306,10 @@ final class Reconciliation {
 
   /**
    * Sends a message to the address's announcer on this node. The message is dropped if this
-   * speaker's shard is not running yet; all addresses are decided again once it is.
+   * speaker's shard is not running; all addresses are decided again when it starts.
    */
   private void send(IpAddress address, AnnouncerCommand message) {
-    if (shardStarted.getAsBoolean()) {
+    if (shardRunning.getAsBoolean()) {
       context.out().toAnnouncer(new AnnouncerId(context.memberId(), address), message);
     }
   }

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.sharding.ClusterSharding;
+import akka.cluster.sharding.ShardRegion;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.health.NodeEvidence;
 import io.herald.model.net.MacAddress;
@@ -132,6 +135,22 @@ class AnnouncersTest extends ThreeSpeakers {
     await()
         .during(Duration.ofMillis(1200))
         .untilAsserted(() -> assertThat(answerers()).containsExactly("b"));
+  }
+
+  /** Akka stops the shard region first when a speaker exits, which can then take 5 s more. */
+  @Test
+  void ownersShardRegionHasStopped_ownerStillYieldsToAHigherEpoch() {
+    plan(1, "a", "b", "c");
+    awaitAnswerers("a");
+    Speaker owner = speakers.get("a");
+    var region = ClusterSharding.get(owner.kit().system()).shardRegion("announcer");
+    region.tell(ShardRegion.gracefulShutdownInstance(), region);
+    owner.kit().createTestProbe().expectTerminated(Adapter.toTyped(region));
+
+    var takeover = new Claim(VIP, "b", 2, true);
+    owner.announcers().tell(new ControllerCommand.ClaimsReceived(List.of(takeover), true));
+
+    await().until(() -> !owner.answers(VIP));
   }
 
   @Test
