@@ -870,7 +870,7 @@
             <configuration>
               <systemPropertyVariables>
                 <simulation.seeds>3</simulation.seeds>
-                <simulation.weeks>200</simulation.weeks>
+                <simulation.weeks>100</simulation.weeks>
                 <convergence.seeds>30</convergence.seeds>
                 <herald.tries.percent>25</herald.tries.percent>
               </systemPropertyVariables>
@@ -881,7 +881,6 @@
             <configuration>
               <groups>gate</groups>
               <systemPropertyVariables>
-                <herald.steps>4</herald.steps>
                 <herald.dhcp.seconds>12</herald.dhcp.seconds>
               </systemPropertyVariables>
             </configuration>

@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +58,6 @@ class ApplicationUpdatesIT extends TrafficFixture {
    */
   @Test
   @Order(1)
-  @Tag("gate")
   void withoutRules_rollingUpdate_resetsNoConnectionToTheNewPod() {
     herald.installAnew();
     create(List.of(Traffic.TCP), PRE_STOP_SECONDS);

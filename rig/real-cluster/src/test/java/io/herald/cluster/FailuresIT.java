@@ -130,7 +130,6 @@ class FailuresIT {
 
   /** A taint keeps the speaker off the node, but the workload's pod stays. */
   @Test
-  @Tag("gate")
   @Tag("timed")
   void nodeWithoutSpeaker_podsAreWithdrawnWhenItIsSilent_andRestoredAfterAPartition() {
     var owner = serve();

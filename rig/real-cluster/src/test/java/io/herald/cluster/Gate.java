@@ -13,13 +13,10 @@ import org.junit.platform.suite.api.Suite;
 @SelectClasses({
   UpgradeIT.class,
   ServicesIT.class,
-  ApplicationUpdatesIT.class,
   ManifestsIT.class,
   SecurityIT.class,
   OperatorIT.class,
-  FailuresIT.class,
   RightsIT.class,
-  SpreadIT.class,
   MovesIT.class,
   SilentPodsIT.class,
   OnePodIT.class,

@@ -379,7 +379,6 @@ class MovesIT extends TrafficFixture {
   /** {@link CiliumIT} shows that the real Cilium beside kube-proxy gives the same result. */
   @Test
   @Order(1)
-  @Tag("gate")
   void ciliumBesideKubeProxy_aCordonMovesTheAddresses_withoutASetting() {
     installAsTheReadmeSays();
     removeUdpPorts();

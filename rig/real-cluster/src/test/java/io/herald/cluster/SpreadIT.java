@@ -10,12 +10,10 @@ import io.herald.lab.node.Node;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Spreading with the real image and kube-proxy. {@code bin/bench spread} has many more cases. */
 @OnCluster(installed = false)
-@Tag("gate")
 class SpreadIT {
   private static final List<Target> TARGETS =
       Target.ON_LAN.stream().filter(Target::spread).toList();

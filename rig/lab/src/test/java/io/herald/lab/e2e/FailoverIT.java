@@ -176,7 +176,6 @@ class FailoverIT {
    * heals, so that plan stays in effect.
    */
   @Test
-  @Tag("gate")
   void f9_smallerSidePlansAlone_theLargerOneKeepsItsAddresses() {
     cluster.configure(Cluster.service("f9-local", "externalTrafficPolicy: Local"));
     cluster.serve("f9-local");

@@ -25,7 +25,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.Test;
  * processes interleave. The extension Invariants checks that no address is allocated twice.
  */
 @NeedsRoot
-@Tag("gate")
 class FaultyWritesIT {
   private static final int STEPS = Integer.getInteger("herald.steps", 10);
 

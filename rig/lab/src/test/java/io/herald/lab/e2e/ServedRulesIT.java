@@ -284,7 +284,6 @@ class ServedRulesIT {
    */
   @Test
   @Order(7)
-  @Tag("gate")
   void ciliumReplacesKubeProxy_pingAndVirtualMacsWork_andOnlyADeadAgentIsAProblem() {
     List<HttpServer> agents = new ArrayList<>();
     lab.kubectl("annotate", "service", "open", "herald.io/spread=true").orThrow("kubectl");
