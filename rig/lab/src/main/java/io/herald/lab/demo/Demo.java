@@ -64,10 +64,10 @@ final class Demo {
     formCluster();
     service();
     interruption("192.168.1.210");
-    failover("192.168.1.210", 1);
+    powerOn(failover("192.168.1.210", 1), "192.168.1.210");
     ipv6();
-    failover("fd00:192:168:1::210", 2);
     dualStack();
+    failover("fd00:192:168:1::210", 2);
   }
 
   private void formCluster() {
@@ -143,7 +143,8 @@ final class Demo {
         Json.read(SpeakerExpectations.ask(node, "/state?section=rings")), "rings", "problem");
   }
 
-  private void failover(String address, int families) {
+  /** Powers off the node that announces the address, and returns that node. */
+  private Node failover(String address, int families) {
     expect.awaitStandbys(address);
     var victim = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     boolean hasRules = rulesProblem(victim).isEmpty();
@@ -170,7 +171,11 @@ final class Demo {
     reportAddress(newOwner, answers, powerOff, wait + OUTAGE_LIMIT_MILLIS);
     reportRequests(requests.stop(), off, wait + USERS_LIMIT_MILLIS);
     narrator.kubectl(lab, "get", "svc");
+    return victim;
+  }
 
+  private void powerOn(Node victim, String address) {
+    var newOwner = lab.awaitAnnouncer(address, WAIT_TIMEOUT);
     narrator.say("Power on %s.", victim);
     lab.powerOn(victim);
     expect.awaitMembers(2);
