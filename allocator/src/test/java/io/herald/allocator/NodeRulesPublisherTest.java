@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("actors")
+@Tag("slow")
 class NodeRulesPublisherTest {
 
   private final TestSpeaker speaker = TestSpeaker.start("n1", null);

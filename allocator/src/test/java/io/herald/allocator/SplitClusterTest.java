@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two clusters of one member each represent the sides of a partition. Both elect an allocator. */
 @Tag("actors")
+@Tag("slow")
 class SplitClusterTest {
 
   private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");

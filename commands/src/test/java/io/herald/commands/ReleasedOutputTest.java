@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * classes of version 0.8.0 produced. Scripts depend on them, so only new fields are allowed.
  */
 @Tag("io")
+@Tag("slow")
 class ReleasedOutputTest {
 
   private static final Path RECORDED = Path.of("src/test/resources/released-output.txt");

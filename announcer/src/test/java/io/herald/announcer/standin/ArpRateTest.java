@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the ARP packets at every port of a simulated LAN while speakers are down. */
+@Tag("slow")
 class ArpRateTest {
   private static final long MS = 1_000_000;
   private static final MacAddress CLIENT = MacAddress.parse("02:00:00:00:ff:ff");

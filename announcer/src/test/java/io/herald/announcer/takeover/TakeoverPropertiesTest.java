@@ -16,9 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the invariants of every decision by trying all combinations of situations. */
+@Tag("slow")
 class TakeoverPropertiesTest {
 
   /**

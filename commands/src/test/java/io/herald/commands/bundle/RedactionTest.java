@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which cluster data a report includes, and which is redacted. */
 @Tag("io")
+@Tag("slow")
 class RedactionTest {
 
   private final Redaction redaction = new Redaction();

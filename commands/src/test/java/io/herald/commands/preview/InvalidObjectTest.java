@@ -21,11 +21,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** One invalid object in a generated configuration, from the objects to the announcements. */
+@Tag("slow")
 class InvalidObjectTest {
 
   private static final ObjectRef CONFIG =

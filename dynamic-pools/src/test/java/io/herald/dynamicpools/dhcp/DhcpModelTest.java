@@ -24,11 +24,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the speakers' clients against servers that lose, delay, refuse and forget. */
+@Tag("slow")
 class DhcpModelTest {
   private static final int FIVE_MINUTES = 300;
   private static final long TICK = 250;

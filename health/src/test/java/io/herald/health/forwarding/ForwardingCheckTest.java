@@ -28,12 +28,14 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The results of the forwarding check, for each kind of failure and of false alarm. */
+@Tag("slow")
 class ForwardingCheckTest {
 
   private static final SimulatedLan.Network SILENT = (from, via, address) -> Optional.empty();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The allocator's Lease as each release wrote it. */
 @Tag("io")
+@Tag("slow")
 class ReleasedLeaseTest {
 
   private static final String PATH =

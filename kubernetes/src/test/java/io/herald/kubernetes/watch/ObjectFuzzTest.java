@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that a watched object with any value in any field is still read, the other objects are
  * unaffected, and a snapshot is produced.
  */
+@Tag("slow")
 class ObjectFuzzTest {
 
   private static final String SERVICE =

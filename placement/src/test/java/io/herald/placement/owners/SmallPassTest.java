@@ -19,8 +19,10 @@ import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Holds the small passes of placement against the full pass. */
+@Tag("slow")
 class SmallPassTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the HTTP routes of a running speaker. */
 @Tag("actors")
+@Tag("slow")
 class RoutesTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Loopback NETWORK = new Loopback();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Tests the ledger with its sweeps and their schedule. {@link LedgerScenario} explains the scripts.
  */
+@Tag("slow")
 class PodLedgerTest {
   private static final String ONE_POD = "ready=b1 +70 connect=b1 +1 ";
   private static final String TWO_PODS = "ready=b1,c2 +70 connect=b1 +1 ";

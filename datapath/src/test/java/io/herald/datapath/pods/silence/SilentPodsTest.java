@@ -22,12 +22,14 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs rounds of 200 ms, in each of which a client's SYN goes to every pod that is not skipped. */
+@Tag("slow")
 class SilentPodsTest {
 
   private static final IpAddress WEB = IpAddress.parse("10.9.0.1");

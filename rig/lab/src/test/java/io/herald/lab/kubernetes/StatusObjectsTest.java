@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** ServiceL2Status objects and the status of pools, against a server that knows their schemas. */
 @Tag("actors")
+@Tag("slow")
 class StatusObjectsTest {
   private static final String NAMESPACE = "herald-system";
   private static final String GROUP = "metallb.io/v1beta1";
