@@ -194,4 +194,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Plain bin/test leaves this module's unit tests to the gate, because they take a minute after all others have ended. -->
+    <profile>
+      <id>short</id>
+      <properties>
+        <test.skip-units>true</test.skip-units>
+      </properties>
+    </profile>
+  </profiles>
 </project>

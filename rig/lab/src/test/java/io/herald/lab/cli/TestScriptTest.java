@@ -49,7 +49,7 @@ class TestScriptTest {
       delimiter = '|',
       textBlock =
           """
-          ''          | verify -Pshort -Punchecked
+          ''          | verify -pl !rig/real-cluster -Pshort -Punchecked
           quick       | test -Pquick
           unit        | test -Pall-units
           mutation    | test -Pmutation
