@@ -10,6 +10,10 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.herald.kubernetes.client.ApiConnection;
+import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.model.testing.DefaultTimeouts;
+import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -27,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -56,6 +61,8 @@ public final class FakeApiServer implements AutoCloseable {
     // Otherwise each response waits 40 ms for the client's delayed acknowledgement.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
+
+  private static final AtomicBoolean CLIENT_LOADED = new AtomicBoolean();
 
   private final HttpServer server;
   private final String scheme;
@@ -118,6 +125,9 @@ public final class FakeApiServer implements AutoCloseable {
 
   /** A kubeconfig for plain HTTP. */
   public Path kubeconfig(Path directory) throws IOException {
+    if (!CLIENT_LOADED.getAndSet(true)) {
+      loadClient(directory);
+    }
     return Files.writeString(
         directory.resolve("kubeconfig-" + port),
         """
@@ -129,6 +139,23 @@ public final class FakeApiServer implements AutoCloseable {
         contexts: [{name: test, context: {cluster: c, user: u}}]
         """
             .formatted(url()));
+  }
+
+  /**
+   * Sends one request to another server, with a long timeout. A JVM's first request loads the
+   * client's classes, which takes longer on a busy machine than Herald's own timeouts allow.
+   */
+  private static void loadClient(Path directory) throws IOException {
+    try (var server = new FakeApiServer()) {
+      server.interceptor = request -> new Answer(200, "{}", Map.of());
+      var settings = KubernetesSettings.of("a", "a").withKubeconfig(server.kubeconfig(directory));
+      try (var connection = ApiConnection.open(settings.kubeconfig())) {
+        connection.write(
+            "POST", "/", new JsonObject(), ApiConnection.OBJECT, DefaultTimeouts.TIMEOUT);
+      }
+    } catch (ApiException e) {
+      throw new IOException(e);
+    }
   }
 
   // ---- Test controls ----
