@@ -1,5 +1,6 @@
 package io.herald.announcer.wire;
 
+import io.herald.model.testing.DefaultTimeouts;
 import io.herald.model.testing.TestProcess;
 import java.io.BufferedReader;
 import java.io.File;
@@ -21,8 +22,6 @@ import org.junit.jupiter.api.Assertions;
  * whenever something happens.
  */
 final class Agent implements AutoCloseable {
-
-  private static final long WAIT_TIMEOUT_SECONDS = 30;
 
   private final Process process;
   private final PrintWriter commands;
@@ -88,7 +87,7 @@ final class Agent implements AutoCloseable {
 
   private String reply() {
     try {
-      String reply = replies.poll(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      String reply = replies.poll(DefaultTimeouts.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       return reply != null ? reply : Assertions.fail("the agent is silent; events: " + events);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -92,12 +92,22 @@ class WireIT {
     }
   }
 
+  /** A node ignores requests that have waited for a second, so only a fast node answers all. */
   @Test
-  void flood_isAnsweredCompletely() {
+  @Tag("timed")
+  void flood_isCapturedCompletely_andAnswered() {
     lan.nodeA.ask("announce " + V4);
+    long before = receivedFrames(lan.nodeA);
     String result = lan.station().ask("flood 192.168.1.3 " + V4 + " 5000");
     System.out.println("flood of requests: " + result);
-    assertThat(result).startsWith("answers=5000 ");
+    await().until(() -> receivedFrames(lan.nodeA) - before >= 5000);
+    assertThat(lan.nodeA.ask("link-stats")).contains("dropped=0, sendFailures=0");
+    assertThat(lan.station().ask("awaited " + arpRequest(V4) + " " + V4)).isEqualTo("true");
+    TimeBounds.check(() -> assertThat(result).startsWith("answers=5000 "));
+  }
+
+  private static long receivedFrames(Agent node) {
+    return Long.parseLong(node.ask("link-stats").replaceAll(".*received=(\\d+).*", "$1"));
   }
 
   @ParameterizedTest
