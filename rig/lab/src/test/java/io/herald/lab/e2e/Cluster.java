@@ -10,6 +10,7 @@ import io.herald.lab.LabOptions;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client;
+import io.herald.model.testing.DefaultTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ final class Cluster implements AutoCloseable {
   /**
    * The timeout for waits whose duration is not under test. It allows for a slow, loaded machine.
    */
-  static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
+  static final Duration WAIT_TIMEOUT = DefaultTimeouts.TIMEOUT;
 
   /** How long the client queries an address in order to see every host that answers. */
   static final Duration GLANCE = Duration.ofMillis(300);
