@@ -15,6 +15,8 @@
 
   <properties>
     <test.forks>1</test.forks>
+    <!-- The gate runs this module's unit tests while it builds the images, so they are neither early nor late. -->
+    <test.skip-units>${maven.test.skip}</test.skip-units>
     <test.skip-its>${test.skip-cluster}</test.skip-its>
   </properties>
 

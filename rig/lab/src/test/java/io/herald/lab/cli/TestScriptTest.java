@@ -163,14 +163,22 @@ class TestScriptTest {
     assertThat(result.status()).isZero();
     assertThat(uncheckedClass).doesNotExist();
     assertThat(result.log())
-        .contains("pre-integration-test", "gate,built,cluster", "gate,built,lab")
-        .contains("built test -Dtest.skip-late", "built test -Dtest.skip-early")
+        .contains("-T 2 test-compile", "pre-integration-test")
+        .contains("gate,built,cluster test-compile", "gate,built,lab test-compile")
+        .contains("-T 2 -Dtest.skip-late", "real-cluster -Dtest.skip-early")
         .doesNotContain("unchecked");
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"pre-integration-test", "skip-late", "skip-early", "built,cluster", "built,lab"})
+      strings = {
+        "-T 2 test-compile",
+        "pre-integration-test",
+        "-T 2 -Dtest.skip-late",
+        "real-cluster -Dtest.skip-early",
+        "built,cluster test-compile",
+        "built,lab test-compile"
+      })
   void gate_failsWithAnyOfItsParts(String argument) throws Exception {
     program("programs/mvn", "case \"$*\" in *'" + argument + "'*) exit 3; esac");
 
