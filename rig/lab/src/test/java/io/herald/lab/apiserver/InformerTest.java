@@ -52,10 +52,7 @@ class InformerTest {
   void start() throws Exception {
     server = ApiServer.start(ApiServerOptions.local(folder));
     try (BufferedReader config = Files.newBufferedReader(server.kubeconfig())) {
-      client =
-          ClientBuilder.kubeconfig(KubeConfig.loadKubeConfig(config))
-              .setPingInterval(Duration.ofSeconds(1))
-              .build();
+      client = ClientBuilder.kubeconfig(KubeConfig.loadKubeConfig(config)).build();
     }
     client.setReadTimeout(0);
     factory = new SharedInformerFactory(client);
