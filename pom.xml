@@ -120,7 +120,8 @@
     <test.order>alphabetical</test.order>
     <!-- Without a profile, Maven runs the unit tests that need only Java. CONTRIBUTING.md lists the profiles. -->
     <excludedGroups>scale,tools</excludedGroups>
-    <!-- The gate runs the unit tests in two parts. The last modules, which depend on each other, follow test.skip-late. -->
+    <!-- The gate runs the unit tests in parts. The last modules, which depend on each other, follow test.skip-late.
+         rig/real-cluster follows neither property. -->
     <test.skip-early>${maven.test.skip}</test.skip-early>
     <test.skip-late>${maven.test.skip}</test.skip-late>
     <test.skip-units>${test.skip-early}</test.skip-units>
