@@ -73,6 +73,21 @@ class TestScriptTest {
   }
 
   @Test
+  void failedTest_isReportedWithItsWholeMessage() throws Exception {
+    program(
+        "programs/mvn",
+        """
+        for i in $(seq 30); do echo '[ERROR] logged by a test that passes'; done
+        printf '%s\\n' '[ERROR] Failures: ' '[ERROR]   MeshTest.broken' 'the second line'
+        printf '%s\\n' '[ERROR] Tests run: 2, Failures: 1' '[INFO] Reactor Summary'
+        exit 1""");
+
+    assertThat(run("quick").output())
+        .containsSubsequence("MeshTest.broken", "the second line", "FAILED after")
+        .doesNotContain("logged by a test that passes", "Reactor Summary");
+  }
+
+  @Test
   void withoutArguments_buildsNoTools_andReportsWhatItSkipped() throws Exception {
     assertThat(run().output())
         .containsSubsequence("PASSED after ", "left out", "the network tests (they need root)")
