@@ -10,7 +10,6 @@ import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.Checkout;
-import io.herald.lab.invariants.Invariants;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.Prerequisites;
@@ -83,8 +82,6 @@ class UpgradeIT {
 
   /** Builds the image of the last release. */
   static Path earlierImage() throws IOException, InterruptedException {
-    // That release logs an error if its connections close slowly while it stops.
-    Invariants.expect("the actor system does not terminate");
     var commit = LastRelease.COMMIT;
     var known = TestProcess.of("git", "cat-file", "-e", commit).in(Checkout.file(".")).run();
     Prerequisites.require(known.exit() == 0, "the checkout does not reach back to " + commit);

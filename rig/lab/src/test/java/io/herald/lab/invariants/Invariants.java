@@ -32,18 +32,12 @@ public final class Invariants
   private static final List<Runnable> INSPECTIONS = new CopyOnWriteArrayList<>();
   private static final List<Runnable> FINAL_INSPECTIONS = new CopyOnWriteArrayList<>();
   private static final Queue<String> VIOLATIONS = new ConcurrentLinkedQueue<>();
-  private static final Queue<String> ALSO_EXPECTED = new ConcurrentLinkedQueue<>();
 
   /**
    * The faults that the previous test expected. They can go on until the next test has set up its
    * state.
    */
   private static volatile List<String> lingering = List.of();
-
-  /** Adds to the {@link ExpectedFaults} of the running test. */
-  public static void expect(String pattern) {
-    ALSO_EXPECTED.add(pattern);
-  }
 
   public static void report(String violation) {
     VIOLATIONS.add(violation);
@@ -87,13 +81,13 @@ public final class Invariants
   @Override
   public void afterEach(ExtensionContext context) {
     inspectIfPassed(context);
-    Stream<String> declared =
+    lingering =
         Stream.<Optional<ExpectedFaults>>of(
                 AnnotationSupport.findAnnotation(context.getTestMethod(), ExpectedFaults.class),
                 AnnotationSupport.findAnnotation(context.getTestClass(), ExpectedFaults.class))
             .flatMap(Optional::stream)
-            .flatMap(expected -> Stream.of(expected.value()));
-    lingering = Stream.concat(declared, drain(ALSO_EXPECTED)).toList();
+            .flatMap(expected -> Stream.of(expected.value()))
+            .toList();
     verify(lingering);
   }
 
@@ -105,7 +99,7 @@ public final class Invariants
   /** Throws if there are violations that match none of the patterns, and forgets them. */
   public static void verify(List<String> expected) {
     inspect(expected);
-    List<String> found = drain(VIOLATIONS).toList();
+    List<String> found = Stream.generate(VIOLATIONS::poll).takeWhile(Objects::nonNull).toList();
     if (!found.isEmpty()) {
       throw new AssertionError(
           "Violations of invariants (%d):%n%s"
@@ -128,11 +122,6 @@ public final class Invariants
 
   private static void inspect(List<String> expected) {
     INSPECTIONS.forEach(Runnable::run);
-    Stream.concat(expected.stream(), ALSO_EXPECTED.stream())
-        .forEach(pattern -> VIOLATIONS.removeIf(Pattern.compile(pattern).asPredicate()));
-  }
-
-  private static Stream<String> drain(Queue<String> queue) {
-    return Stream.generate(queue::poll).takeWhile(Objects::nonNull);
+    expected.forEach(pattern -> VIOLATIONS.removeIf(Pattern.compile(pattern).asPredicate()));
   }
 }
