@@ -263,6 +263,7 @@ class StatusWriterTest {
     for (int i = 0; i < 50; i++) {
       results.add(writer.write(update("1")));
     }
+    await().until(() -> server.count("PATCH", "/status") > 0);
     writer.close();
     connection.close();
 
