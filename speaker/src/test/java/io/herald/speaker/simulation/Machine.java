@@ -5,28 +5,34 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.MemberId;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** A node that can be powered on and off, with one process that can run, pause and die. */
-final class Machine {
-  final World world;
-  final int index;
-  final String name;
-  final InetSocketAddress address;
-  final MacAddress mac;
-  boolean powered = true;
+public final class Machine {
+  public final World world;
+  public final int index;
+  public final String name;
+  public final InetSocketAddress address;
+  public final MacAddress mac;
+  public boolean powered = true;
 
   /**
    * The carrier of the interface that addresses are announced on. Heartbeats use another interface.
    */
-  boolean carrier = true;
+  public boolean carrier = true;
 
-  boolean running;
-  long incarnation;
-  Speaker speaker;
+  public boolean running;
+  public long incarnation;
+  public Speaker speaker;
 
   /** The process's heartbeat service, which outlives an actor system. */
   SimulatedHeartbeat peers;
@@ -39,6 +45,9 @@ final class Machine {
    * its rules.
    */
   private long forwardsFrom = Long.MIN_VALUE;
+
+  /** The status of the process's node rules, for its report. See {@link Speaker#refreshReport}. */
+  public Supplier<Optional<NodeRulesStatus>> nodeRules = Optional::empty;
 
   private long pausedUntil = Long.MIN_VALUE;
   long memberFrom;
@@ -57,6 +66,11 @@ final class Machine {
   /** The time that the actors need to process the messages that arrived during a pause. */
   private static final long CATCHING_UP = 20 * World.MS;
 
+  /** The number of boots since the first one. */
+  public int boots;
+
+  private final List<Outage> outages = new ArrayList<>();
+  private final Set<Outage.Kind> faults = EnumSet.noneOf(Outage.Kind.class);
   private boolean catchesUp;
   private final List<Runnable> backlog = new ArrayList<>();
 
@@ -69,21 +83,26 @@ final class Machine {
   }
 
   /** Restores power. The node's speaker has not started yet. */
-  void boot() {
+  public void boot() {
     if (!powered) {
       powered = true;
       forwardsFrom = world.now + BOOT;
+      boots++;
+      record(Outage.Kind.OFF, false);
+      world.publish(observer -> observer.booted(this));
     }
   }
 
-  void start() {
+  public void start() {
     if (running) {
       return;
     }
     Speaker earlier = powered ? speaker : null;
     boot();
     carrier = true;
+    record(Outage.Kind.NO_CARRIER, false);
     running = true;
+    record(Outage.Kind.NO_SPEAKER, false);
     pausedUntil = Long.MIN_VALUE;
     catchesUp = false;
     backlog.clear();
@@ -91,6 +110,7 @@ final class Machine {
     wire = new SimulatedWire(this);
     peers = new SimulatedHeartbeat(this);
     join();
+    world.publish(observer -> observer.processStarted(this));
     if (earlier != null) {
       speaker.restore(earlier);
     }
@@ -121,27 +141,107 @@ final class Machine {
     }
   }
 
-  boolean isMember() {
+  public boolean isMember() {
     return running && world.now >= memberFrom;
   }
 
-  void kill() {
+  public void kill() {
+    boolean ran = running;
     running = false;
     backlog.clear();
+    record(Outage.Kind.NO_SPEAKER, true);
+    if (ran) {
+      world.publish(observer -> observer.processStopped(this));
+    }
   }
 
-  void powerOff() {
+  public void powerOff() {
     kill();
-    powered = false;
+    if (powered) {
+      powered = false;
+      record(Outage.Kind.OFF, true);
+      record(Outage.Kind.HUNG, false);
+      record(Outage.Kind.NOT_FORWARDING, false);
+      world.publish(observer -> observer.poweredOff(this));
+    }
   }
 
-  void pause(long nanos) {
-    pausedUntil = world.now + nanos;
+  /** Makes the network drop all frames from and to this machine, or pass them again. */
+  public void silent(boolean on) {
+    record(Outage.Kind.SILENT, on);
+  }
+
+  /** Stops all processes for a while. The kernel keeps running. */
+  public void hang(long nanos) {
+    if (powered && !has(Outage.Kind.HUNG)) {
+      record(Outage.Kind.HUNG, true);
+      inKernel(nanos, () -> record(Outage.Kind.HUNG, false));
+      pause(nanos);
+    }
+  }
+
+  /** Turns the kernel's forwarding on or off. A boot turns it on. */
+  public void forwarding(boolean on) {
+    record(Outage.Kind.NOT_FORWARDING, !on);
+  }
+
+  public void dropProbes(boolean on) {
+    record(Outage.Kind.DROPS_PROBES, on);
+  }
+
+  public boolean has(Outage.Kind fault) {
+    return faults.contains(fault);
+  }
+
+  /** Returns whether the machine has power and is not silent. */
+  public boolean isOnline() {
+    return powered && !has(Outage.Kind.SILENT);
+  }
+
+  /** Returns whether the kubelet, kube-proxy and the pods get to run. */
+  public boolean runsProcesses() {
+    return powered && !has(Outage.Kind.HUNG);
+  }
+
+  /** Returns all faults that this machine has had, ordered by their start. */
+  public List<Outage> outages() {
+    return Collections.unmodifiableList(outages);
+  }
+
+  void record(Outage.Kind kind, boolean begins) {
+    if (begins ? faults.add(kind) : faults.remove(kind)) {
+      if (begins) {
+        outages.add(new Outage(kind, world.now, Outage.LASTING));
+      } else {
+        outages.replaceAll(
+            old ->
+                old.kind() == kind && old.lasts() ? new Outage(kind, old.from(), world.now) : old);
+      }
+      world.publish(observer -> observer.faultChanged(this, kind));
+    }
+  }
+
+  /** Runs an action after {@code delay}, unless the machine has lost power by then. */
+  public void inKernel(long delay, Runnable action) {
+    int boot = boots;
+    world.after(
+        delay,
+        () -> {
+          if (powered && boots == boot) {
+            action.run();
+          }
+        });
+  }
+
+  public void pause(long nanos) {
+    pausedUntil = Math.max(pausedUntil, world.now + nanos);
+    record(Outage.Kind.NO_SPEAKER, true);
     long process = incarnation;
     world.at(
         pausedUntil,
         () -> {
           if (running && incarnation == process && !paused()) {
+            record(Outage.Kind.NO_SPEAKER, false);
             if (nanos > STALL) {
               speaker.silence();
             }
@@ -170,7 +270,7 @@ final class Machine {
   }
 
   /** Runs an action now, or when the process resumes. */
-  void whenAwake(Runnable action) {
+  public void whenAwake(Runnable action) {
     if (paused() || catchesUp) {
       backlog.add(action);
     } else {
@@ -179,7 +279,7 @@ final class Machine {
   }
 
   /** Runs after {@code delay} unless the process is gone by then. */
-  void later(long delay, Runnable action) {
+  public void later(long delay, Runnable action) {
     long process = incarnation;
     world.after(
         delay,
@@ -191,8 +291,9 @@ final class Machine {
   }
 
   /** Connects or disconnects the interface that addresses are announced on. */
-  void carrier(boolean on) {
+  public void carrier(boolean on) {
     carrier = on;
+    record(Outage.Kind.NO_CARRIER, !on);
     whenAwake(
         () -> {
           if (running) {
@@ -201,21 +302,22 @@ final class Machine {
         });
   }
 
-  List<Link> links(boolean on) {
+  public List<Link> links(boolean on) {
     return List.of(new Link("eth0", 2, mac, on, true, List.of(Cidr.parse("192.168.1.0/24"))));
   }
 
   SpeakerReport report(Speaker.Report written) {
     List<Link> links = links(written.carrier() || world.bug == Bug.CARRIER_IS_NOT_REPORTED);
     return new SpeakerReport(
-        name, memberId(written.incarnation()), links, false, written.incarnation());
+            name, memberId(written.incarnation()), links, false, written.incarnation())
+        .withNodeRules(written.nodeRules());
   }
 
-  MemberId memberId(long process) {
+  public MemberId memberId(long process) {
     return new MemberId(hostPort() + "#" + process);
   }
 
-  String host() {
+  public String host() {
     return address.getHostString();
   }
 
@@ -224,7 +326,7 @@ final class Machine {
   }
 
   /** Returns whether this node answers for {@code address} on the LAN. */
-  boolean answers(IpAddress claimed) {
+  public boolean answers(IpAddress claimed) {
     return awake() && carrier && wire.announced.containsKey(claimed);
   }
 
@@ -242,10 +344,10 @@ final class Machine {
 
   /** Returns whether traffic that is sent to this node is delivered, with or without a speaker. */
   boolean forwards() {
-    return powered && carrier && world.now >= forwardsFrom;
+    return isOnline() && carrier && world.now >= forwardsFrom;
   }
 
-  boolean awake() {
+  public boolean awake() {
     return running && !paused();
   }
 

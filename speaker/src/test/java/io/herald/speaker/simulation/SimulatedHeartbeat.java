@@ -32,7 +32,7 @@ final class SimulatedHeartbeat implements PeerTable.Output {
     this.machine = machine;
     this.world = machine.world;
     this.startedAt = world.now;
-    this.table = new PeerTable(machine.address, machine.incarnation, world.settings, 0, this);
+    this.table = new PeerTable(machine.address, machine.incarnation, world.heartbeats, 0, this);
   }
 
   void start() {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -31,12 +32,16 @@ final class SimulatedWire implements AddressWire {
   /** A node whose kernel has not answered for this long is dead. */
   private static final long SILENCE = 200 * World.MS;
 
+  /** When the real wire sends the gratuitous announcements of an address, in milliseconds. */
+  private static final long[] SCHEDULE = {0, 20, 50, 100, 200, 500, 1000, 1100, 2000, 5000};
+
   final Map<IpAddress, AnnouncedAddress> announced = new TreeMap<>();
 
   private final Machine machine;
   private final World world;
   private final Set<IpAddress> retiring = new HashSet<>();
   private final Map<String, Long> kernelHeardAt = new HashMap<>();
+  private final Map<IpAddress, Integer> series = new HashMap<>();
   private Set<IpAddress> newClients = Set.of();
   private List<StandInTarget> standIns = List.of();
 
@@ -57,13 +62,34 @@ final class SimulatedWire implements AddressWire {
       claim = new Claim(claim.address(), claim.node(), claim.epoch() - 1, true);
     }
     world.epochs.announces(machine.speaker, claim, machine.speaker.own(claim.address()));
-    announced.put(next.address(), next);
+    AnnouncedAddress before = announced.put(next.address(), next);
+    if (before == null || before.announcementsStopped()) {
+      reannounce(next.address());
+    }
     if (next.retiring()) {
       retiring.add(next.address());
     } else if (world.bug != Bug.RETIREMENT_NEVER_ENDS) {
       retiring.remove(next.address());
     }
     world.note(machine.name, "announces " + claim);
+  }
+
+  @Override
+  public void reannounce(IpAddress address) {
+    sendAnnouncement(address, series.merge(address, 1, Integer::sum), 0);
+  }
+
+  private void sendAnnouncement(IpAddress address, int number, int step) {
+    if (series.get(address) == number && announced.containsKey(address) && isAnnouncing(address)) {
+      if (!retiring.contains(address)) {
+        world.announce(machine, address);
+      }
+      long wait =
+          step + 1 < SCHEDULE.length
+              ? (SCHEDULE[step + 1] - SCHEDULE[step]) * World.MS
+              : world.settings.announcing().refreshInterval().toNanos();
+      machine.later(wait, () -> sendAnnouncement(address, number, step + 1));
+    }
   }
 
   @Override
@@ -141,13 +167,18 @@ final class SimulatedWire implements AddressWire {
 
   /** Returns whether this node sends clients to the address's owner, and they get there. */
   boolean standsInFor(IpAddress address) {
+    return absentOwner(address).filter(Machine::forwards).isPresent();
+  }
+
+  /** Returns the node with whose MAC address this node answers for an address. */
+  Optional<Machine> absentOwner(IpAddress address) {
     for (StandInTarget target : standIns) {
       if (target.addresses().containsKey(address)) {
         Machine owner = world.machine(target.node());
-        return owner.forwards() && world.share(machine, owner);
+        return Optional.of(owner).filter(any -> world.share(machine, owner));
       }
     }
-    return false;
+    return Optional.empty();
   }
 
   /** Returns whether this node answers broadcast requests for the address. */

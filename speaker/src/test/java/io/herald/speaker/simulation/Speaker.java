@@ -19,6 +19,7 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
  * One actor system. It connects the real {@link HealthTracker} and {@link AnnouncementCore} as the
  * guardian does, and replicates the plan and the reports by gossip.
  */
-final class Speaker implements KubeletProbes {
+public final class Speaker implements KubeletProbes {
 
   private static final long TICK = AnnouncementCore.TICK.toNanos();
   private static final long STAND_IN_PROBE = 50 * World.MS;
@@ -45,13 +46,13 @@ final class Speaker implements KubeletProbes {
   private static final long UNREACHABLE = 3000 * World.MS;
 
   /** A speaker's report: its process, the state of its interface, and when it was written. */
-  record Report(long incarnation, boolean carrier, long at) {}
+  record Report(long incarnation, boolean carrier, Optional<NodeRulesStatus> nodeRules, long at) {}
 
-  final Machine machine;
+  public final Machine machine;
   final SimulatedActors actors;
   final Allocator allocator;
   final Map<String, Long> gossipAt = new HashMap<>();
-  boolean leaving;
+  public boolean leaving;
 
   private final World world;
   private final HealthTracker health;
@@ -61,6 +62,7 @@ final class Speaker implements KubeletProbes {
   private Set<String> connected = Set.of();
   private Plan plan = Plan.EMPTY;
   private Plan firstPlan = Plan.EMPTY;
+  private NodeView view = NodeView.EMPTY;
   private boolean shardStarted;
 
   Speaker(Machine machine) {
@@ -73,7 +75,28 @@ final class Speaker implements KubeletProbes {
             new NodeStates(machine.name, world.standIns, () -> world.now),
             this,
             this::record,
-            view -> tell(new HealthChanged(withBug(view))));
+            this::onHealth);
+  }
+
+  private void onHealth(NodeHealthView next) {
+    view = next.view();
+    tell(new HealthChanged(withBug(next)));
+    world.publish(observer -> observer.viewChanged(this, view));
+  }
+
+  /** Returns what this speaker believes about the other nodes. */
+  public NodeView view() {
+    return view;
+  }
+
+  /** Publishes the report again, because {@link Machine#nodeRules} has changed. */
+  public void refreshReport() {
+    later(0, this::gossip);
+  }
+
+  /** Passes a message to the announcement controller. */
+  public void toController(ControllerCommand command) {
+    tell(command);
   }
 
   /** Continues with what an earlier actor system of this process knew. */
@@ -90,6 +113,7 @@ final class Speaker implements KubeletProbes {
   }
 
   void start() {
+    world.publish(observer -> observer.speakerStarted(this));
     record(new NodeEvidence.Watched(others().map(peer -> peer.name).collect(Collectors.toSet())));
     linksChanged();
     later(world.random.nextInt((int) TICK), this::tick);
@@ -97,7 +121,7 @@ final class Speaker implements KubeletProbes {
   }
 
   /** Runs an action after {@code delay}, unless the process or its actor system is gone by then. */
-  void later(long delay, Runnable action) {
+  public void later(long delay, Runnable action) {
     machine.later(
         delay,
         () -> {
@@ -111,12 +135,12 @@ final class Speaker implements KubeletProbes {
     return world.machines.stream().filter(peer -> peer != machine);
   }
 
-  Plan plan() {
+  public Plan plan() {
     return plan;
   }
 
   /** Returns a copy of the reports that have reached this speaker, by node name. */
-  Map<String, SpeakerReport> reports() {
+  public Map<String, SpeakerReport> reports() {
     return new TreeMap<>(reports);
   }
 
@@ -202,7 +226,9 @@ final class Speaker implements KubeletProbes {
   }
 
   private void gossip() {
-    known.put(machine.name, new Report(machine.incarnation, machine.carrier, world.now));
+    known.put(
+        machine.name,
+        new Report(machine.incarnation, machine.carrier, machine.nodeRules.get(), world.now));
     updateReports();
     Map<String, Report> sent = Map.copyOf(known);
     Plan newest = plan;
@@ -227,6 +253,7 @@ final class Speaker implements KubeletProbes {
       reports = next;
       health.record(new NodeEvidence.Reports(next));
       tell(new ControllerCommand.ReportsChanged(next));
+      world.publish(observer -> observer.reportsChanged(this, next));
       others().forEach(this::heartbeatChanged);
     }
   }
@@ -244,7 +271,7 @@ final class Speaker implements KubeletProbes {
     }
   }
 
-  void adopt(Plan next) {
+  public void adopt(Plan next) {
     if (firstPlan.version().equals(PlanVersion.NONE) && !next.version().equals(PlanVersion.NONE)) {
       firstPlan = next;
       openTakeoverGate();
@@ -264,6 +291,7 @@ final class Speaker implements KubeletProbes {
       }
       plan = next;
       tell(new ControllerCommand.PlanChanged(next));
+      world.publish(observer -> observer.planChanged(this, next));
     }
   }
 
@@ -307,14 +335,14 @@ final class Speaker implements KubeletProbes {
   }
 
   /** Hands the addresses over, because the node is shutting down. */
-  void leave() {
+  public void leave() {
     leaving = true;
     machine.peers.leaving(true);
     tell(new ControllerCommand.Drain(new Mailbox<>(machine.host(), done -> {})));
   }
 
   /** Replaces the pod, while the node stays up. */
-  void stepAside() {
+  public void stepAside() {
     machine.peers.leaving(true);
     if (world.bug == Bug.STOPS_WITHOUT_A_STAND_IN) {
       replaceProcess();

@@ -3,16 +3,21 @@ package io.herald.speaker.simulation;
 import io.herald.health.heartbeat.Heartbeat;
 import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.model.net.IpAddress;
+import io.herald.speaker.settings.Settings;
+import io.herald.speaker.settings.SettingsLoader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Nodes, and the network between them. */
-final class World extends VirtualTime {
+public final class World extends VirtualTime {
   /** How long messages between actors are still lost after a partition has healed. */
   private static final long RECONNECT = 700 * MS;
 
@@ -22,11 +27,20 @@ final class World extends VirtualTime {
   /** The time that two clusters need to merge. Until then they exchange only heartbeats. */
   private static final long MERGE = 6_000 * MS;
 
+  private static final Settings DEFAULTS = settings(Map.of());
+  private static final Settings WITH_NODE_RULES =
+      settings(Map.of("herald.node-rules.enabled", "true"));
+
   final Bug bug;
-  final List<Machine> machines = new ArrayList<>();
-  final List<IpAddress> addresses = new ArrayList<>();
+  public final List<Machine> machines = new ArrayList<>();
+  public final List<IpAddress> addresses = new ArrayList<>();
   final Services services;
-  final HeartbeatSettings settings = HeartbeatSettings.DEFAULTS;
+
+  /** The shipped default settings, with the node rules on or off. */
+  public final Settings settings;
+
+  public final boolean nodeRules;
+  final HeartbeatSettings heartbeats = HeartbeatSettings.DEFAULTS;
   final Lease lease = new Lease(this);
   final Epochs epochs = new Epochs(this);
   final boolean[][] cut;
@@ -39,6 +53,8 @@ final class World extends VirtualTime {
 
   private final long[][] cutSince;
   private final long[][] connectedFrom;
+  private final List<Observer> observers = new ArrayList<>();
+  private final List<ArpCache> arpCaches = new ArrayList<>();
   double loss;
 
   /** The setting that lets speakers answer for a speaker that is away. */
@@ -47,8 +63,19 @@ final class World extends VirtualTime {
   /** The probability that the allocator moves an address in each round, as an operator would. */
   double moves;
 
+  /** Creates machines whose speakers start within half a second. */
+  public World(long seed, int nodes, boolean nodeRules) {
+    this(seed, nodes, 0, nodeRules, Bug.NONE);
+  }
+
   World(long seed, int nodes, int addressCount, Bug bug) {
+    this(seed, nodes, addressCount, false, bug);
+  }
+
+  private World(long seed, int nodes, int addressCount, boolean nodeRules, Bug bug) {
     super(seed);
+    this.nodeRules = nodeRules;
+    settings = nodeRules ? WITH_NODE_RULES : DEFAULTS;
     this.bug = bug;
     cut = new boolean[nodes][nodes];
     lanCut = new boolean[nodes][nodes];
@@ -63,6 +90,24 @@ final class World extends VirtualTime {
     services = new Services(machines, addresses);
     // The machines start at different times, so that their heartbeats are staggered.
     machines.forEach(machine -> after(random.nextInt((int) (500 * MS)), machine::start));
+  }
+
+  private static Settings settings(Map<String, String> changes) {
+    Map<String, String> environment =
+        Map.of(
+            "HERALD_NODE_NAME", "simulated",
+            "METALLB_NAMESPACE", "metallb-system",
+            "METALLB_HOST", "127.0.0.1");
+    return new SettingsLoader(environment, changes, Optional.empty()).load();
+  }
+
+  /** Adds an observer. Observers are called at once, in the order in which they were added. */
+  public void observe(Observer observer) {
+    observers.add(observer);
+  }
+
+  void publish(Consumer<Observer> event) {
+    observers.forEach(event);
   }
 
   private static InetSocketAddress socketAddress(int node) {
@@ -86,6 +131,32 @@ final class World extends VirtualTime {
     }
     cut[from][to] = isCut;
     lanCut[from][to] = isCut;
+    for (int end : new int[] {from, to}) {
+      machines.get(end).record(Outage.Kind.CUT, isCut || hasCut(end));
+    }
+  }
+
+  private boolean hasCut(int node) {
+    return IntStream.range(0, cut.length).anyMatch(other -> cut[node][other] || cut[other][node]);
+  }
+
+  /** Returns whether frames pass between the clients and a machine. */
+  public boolean reachesClients(Machine machine) {
+    return machine.isOnline() && machine.carrier;
+  }
+
+  /** Adds a host to the LAN, and returns its ARP cache. */
+  public ArpCache newArpCache() {
+    ArpCache cache = new ArpCache(this);
+    arpCaches.add(cache);
+    return cache;
+  }
+
+  /** Sends a gratuitous announcement to the clients. */
+  void announce(Machine machine, IpAddress address) {
+    if (reachesClients(machine)) {
+      arpCaches.forEach(cache -> cache.announced(address, machine));
+    }
   }
 
   /** Restores only the LAN. */
@@ -96,9 +167,9 @@ final class World extends VirtualTime {
   }
 
   /** Whether frames pass both ways between two machines that have power. */
-  boolean connected(Machine one, Machine other) {
-    return one.powered
-        && other.powered
+  public boolean connected(Machine one, Machine other) {
+    return one.isOnline()
+        && other.isOnline()
         && !cut[one.index][other.index]
         && !cut[other.index][one.index];
   }
@@ -106,13 +177,16 @@ final class World extends VirtualTime {
   /** Whether {@code machine} finds out that {@code other} is on the LAN and alive. */
   boolean hears(Machine machine, Machine other) {
     return machine == other
-        || (other.powered && other.carrier && !lanCut[other.index][machine.index]);
+        || (machine.isOnline()
+            && other.isOnline()
+            && other.carrier
+            && !lanCut[other.index][machine.index]);
   }
 
   /** Returns whether both machines are on the LAN together. */
-  boolean share(Machine one, Machine other) {
-    return one.powered
-        && other.powered
+  public boolean share(Machine one, Machine other) {
+    return one.isOnline()
+        && other.isOnline()
         && one.carrier
         && other.carrier
         && !lanCut[one.index][other.index]
@@ -168,7 +242,7 @@ final class World extends VirtualTime {
   }
 
   /** Sends a message through the cluster, which loses it while the two are not connected. */
-  void tell(Machine from, Machine to, Consumer<Speaker> message) {
+  public void tell(Machine from, Machine to, Consumer<Speaker> message) {
     if (!connected(from, to) || !settled(from, to)) {
       return;
     }
@@ -208,7 +282,10 @@ final class World extends VirtualTime {
   }
 
   private boolean lost(Machine from, Machine to) {
-    return !from.powered || !to.powered || cut[from.index][to.index] || random.nextDouble() < loss;
+    return !from.isOnline()
+        || !to.isOnline()
+        || cut[from.index][to.index]
+        || random.nextDouble() < loss;
   }
 
   private long delay() {
@@ -220,11 +297,11 @@ final class World extends VirtualTime {
     return machines.stream().filter(m -> m.address.equals(address)).findFirst().orElseThrow();
   }
 
-  Machine machineAt(String host) {
+  public Machine machineAt(String host) {
     return machines.stream().filter(m -> m.host().equals(host)).findFirst().orElseThrow();
   }
 
-  Machine machine(String name) {
+  public Machine machine(String name) {
     return machines.stream().filter(m -> m.name.equals(name)).findFirst().orElseThrow();
   }
 }
