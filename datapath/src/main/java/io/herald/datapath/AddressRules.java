@@ -62,7 +62,8 @@ public final class AddressRules implements AutoCloseable {
   static final String HOLDING = "wait for the pods of silent nodes";
   static final String RESETTING = "reset the connections to pods that have ended";
 
-  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  /** The longest pause between two rounds. */
+  public static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private static final Duration PING_LEASE = Duration.ofMinutes(10);
 

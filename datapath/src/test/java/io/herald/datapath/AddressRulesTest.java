@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.herald.datapath.kernel.FakeNft;
 import io.herald.datapath.kernel.Nft;
 import io.herald.datapath.local.FakeNetwork;
+import io.herald.datapath.pods.LinuxPodKernel;
 import io.herald.datapath.pods.PodRules;
 import io.herald.datapath.pods.SilentPodDetector;
 import io.herald.datapath.pods.SynSender;
 import io.herald.datapath.pods.script.DetourRules;
 import io.herald.model.net.Cidr;
+import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
@@ -23,6 +25,7 @@ import io.herald.model.report.DataPlane;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.state.NodeProblems;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -236,7 +240,7 @@ class AddressRulesTest {
     var fullSweep = new CompletableFuture<Integer>();
     var targetedSweeps = new AtomicInteger();
     var nft = FakeNft.running((script, arguments) -> "");
-    PodRules.ConntrackPass conntrack =
+    ConntrackPass conntrack =
         (pods, unwanted) -> pods.isEmpty() ? fullSweep.join() : targetedSweeps.incrementAndGet();
     try (var rules = startSkipping(podRules(true, nft, conntrack), nft)) {
       await().until(() -> rules.status().conntrackSweeps() == 1);
@@ -254,7 +258,7 @@ class AddressRulesTest {
   void sweepThatFails_isReported_andRepeated() {
     var attempts = new AtomicInteger();
     var nft = FakeNft.running((script, arguments) -> "");
-    PodRules.ConntrackPass failsOnce =
+    ConntrackPass failsOnce =
         (pods, unwanted) -> {
           if (attempts.incrementAndGet() == 1) {
             throw new IOException("no buffer space");
@@ -275,9 +279,21 @@ class AddressRulesTest {
     return rules;
   }
 
-  private static PodRules podRules(boolean skips, Nft nft, PodRules.ConntrackPass conntrack) {
+  private interface ConntrackPass {
+    int sweep(Set<IpAddress> pods, Predicate<Flow> unwanted) throws IOException;
+  }
+
+  private static PodRules podRules(boolean skips, Nft nft, ConntrackPass conntrack) {
     SynSender nowhere = (pod, port, bareAck) -> Optional.empty();
-    var detector = new SilentPodDetector("a", skips, nft, nowhere, pods -> {});
-    return new PodRules("a", skips, ThreeNodes.TIMEOUT, nft, detector, nowhere, conntrack);
+    var kernel =
+        new LinuxPodKernel(nft, nowhere) {
+          @Override
+          public int sweep(Set<IpAddress> pods, Predicate<Flow> unwanted) throws IOException {
+            return conntrack.sweep(pods, unwanted);
+          }
+        };
+    var detector = new SilentPodDetector("a", skips, kernel, pods -> {});
+    return new PodRules(
+        "a", skips, ThreeNodes.TIMEOUT, kernel, detector, Threads.pool("sweep", 2, 100));
   }
 }

@@ -13,11 +13,10 @@ import io.herald.datapath.AddressRules;
 import io.herald.datapath.NodeRules;
 import io.herald.datapath.RuleSelfTest;
 import io.herald.datapath.connections.ConnectionRules;
-import io.herald.datapath.kernel.Conntrack;
 import io.herald.datapath.kernel.Nft;
+import io.herald.datapath.pods.LinuxPodKernel;
 import io.herald.datapath.pods.PodRules;
 import io.herald.datapath.pods.SilentPodDetector;
-import io.herald.datapath.pods.SynSender;
 import io.herald.health.deadnodes.WithdrawnPods;
 import io.herald.health.heartbeat.ClusterIdentity;
 import io.herald.health.heartbeat.HeartbeatSettings;
@@ -27,6 +26,7 @@ import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.packets.link.RawSyns;
+import io.herald.runtime.threads.Threads;
 import io.herald.speaker.adapters.GatewayNetwork;
 import io.herald.speaker.adapters.InMemoryAddressWire;
 import io.herald.speaker.adapters.PathProbeSender;
@@ -186,14 +186,13 @@ public final class LongLivedComponents implements AutoCloseable {
             features.answerPing(),
             settings.spread().enabled() && settings.virtualMacs().enabled(),
             silentNodeTimeout);
-    SynSender syns = new RawSyns()::send;
+    var kernel = new LinuxPodKernel(Nft.INSTALLED, new RawSyns()::send);
     var silentPods =
         closeOnExit(
             new SilentPodDetector(
                 node,
                 features.skipDeadPods(),
-                Nft.INSTALLED,
-                syns,
+                kernel,
                 new SilentPodEvents(
                     node,
                     message -> NodeEvents.warn(settings, EventReason.PODS_SILENT, message),
@@ -211,10 +210,9 @@ public final class LongLivedComponents implements AutoCloseable {
                     node,
                     features.skipDeadPods(),
                     silentNodeTimeout,
-                    Nft.INSTALLED,
+                    kernel,
                     silentPods,
-                    syns,
-                    Conntrack::delete)));
+                    Threads.pool("herald-sweep", 2, 100))));
     packets.onReclaim(addressRules::reclaimVirtualMacs);
     var connectionRules =
         closeOnExit(

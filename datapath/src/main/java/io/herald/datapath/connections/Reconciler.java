@@ -58,7 +58,7 @@ import org.slf4j.event.Level;
  *
  * <p>Not thread-safe.
  */
-final class Reconciler {
+public final class Reconciler {
   private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
 
   /**
@@ -66,7 +66,7 @@ final class Reconciler {
    * connections of spread addresses. The other speakers need this time to test whether the node
    * forwards Service traffic.
    */
-  static final Duration SETTLING_TIME = Duration.ofSeconds(8);
+  public static final Duration SETTLING_TIME = Duration.ofSeconds(8);
 
   /**
    * The time after which a kernel that has refused Herald's nftables rules is tested again. It is
@@ -76,14 +76,14 @@ final class Reconciler {
 
   private static final Duration HOST_INTERVAL = Duration.ofSeconds(2);
 
-  private static final Duration ROUND_INTERVAL = Duration.ofMillis(450);
+  public static final Duration ROUND_INTERVAL = Duration.ofMillis(450);
 
   /**
    * How long after the first plan the speaker waits for the allocator's table of spread addresses
    * before it assumes an empty table. The allocator writes no such table if no address has ever
    * been spread.
    */
-  static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
+  public static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * The number of consecutive failures to apply the nftables rules after which the node reports a
@@ -99,7 +99,7 @@ final class Reconciler {
    *     arrived
    * @param reports the status report of each speaker, by node name
    */
-  record Inputs(
+  public record Inputs(
       Optional<List<SpreadAddress>> table,
       Plan plan,
       Map<String, SpeakerReport> reports,

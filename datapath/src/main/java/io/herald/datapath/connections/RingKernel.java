@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Set;
 
 /** The part of the kernel that runs the rings: the nftables rules, or else the eBPF program. */
-interface RingKernel {
+public interface RingKernel {
   RuleLayout layout();
 
   /** Returns the MAC addresses of the nodes that have returned a probe within the given time. */

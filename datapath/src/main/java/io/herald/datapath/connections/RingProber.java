@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not thread-safe.
  */
-final class RingProber {
+public final class RingProber {
 
   private static final Logger log = LoggerFactory.getLogger(RingProber.class);
 
@@ -73,7 +73,7 @@ final class RingProber {
    *     no probes are sent, and the connections of addresses that are not spread do not survive a
    *     move
    */
-  RingProber(Duration timeout, Consumer<List<PathProbe>> sender, LongSupplier clock) {
+  public RingProber(Duration timeout, Consumer<List<PathProbe>> sender, LongSupplier clock) {
     this.timeout = timeout;
     this.sender = sender;
     this.clock = clock;
@@ -86,7 +86,7 @@ final class RingProber {
    *
    * @param trusted whether packets may be passed to a peer before it has returned a probe
    */
-  void update(
+  public void update(
       Reconciler.Inputs inputs,
       SpeakerReport own,
       BiPredicate<LocalView.LinkFamily, Ring.Peer> trusted) {
@@ -128,7 +128,7 @@ final class RingProber {
    * Returns whether probe results have changed the nodes to which this node passes packets since
    * the last call of {@link #update}, so that the nftables rules have to be computed again.
    */
-  boolean needsUpdate() {
+  public boolean needsUpdate() {
     return needsUpdate;
   }
 
@@ -138,7 +138,7 @@ final class RingProber {
     needsUpdate = true;
   }
 
-  Set<IpAddress> addresses() {
+  public Set<IpAddress> addresses() {
     return addresses;
   }
 
@@ -146,7 +146,7 @@ final class RingProber {
    * Returns the nodes to which the nftables rules pass packets of unknown connections, for each
    * interface and IP family. The result is as of the last call of {@link #update}.
    */
-  Map<LocalView.LinkFamily, Ring> rings() {
+  public Map<LocalView.LinkFamily, Ring> rings() {
     return rings;
   }
 
@@ -163,7 +163,7 @@ final class RingProber {
    * sent to all speakers. On a large network segment, the result is refreshed less often than
    * {@link #reports()}, to limit the number of those reports.
    */
-  List<RingReport> replicatedReports() {
+  public List<RingReport> replicatedReports() {
     return reports(RingVerifier::reportedNodes);
   }
 
@@ -208,7 +208,7 @@ final class RingProber {
   }
 
   /** Returns the nanoseconds until the next probes are due. */
-  long dueIn() {
+  public long dueIn() {
     return sentAt + interval.toNanos() - clock.getAsLong();
   }
 
@@ -216,7 +216,7 @@ final class RingProber {
    * Evaluates which of the last probes came back and sends the next ones, if they are due. Returns
    * whether the result has changed the nodes with which this node exchanges packets.
    */
-  boolean probe(RingKernel kernel, NodeView nodes, List<Link> links) throws IOException {
+  public boolean probe(RingKernel kernel, NodeView nodes, List<Link> links) throws IOException {
     updateInterval(nodes);
     if (dueIn() > 0) {
       return false;

@@ -1,8 +1,5 @@
 package io.herald.datapath.pods;
 
-import io.herald.datapath.kernel.Conntrack;
-import io.herald.datapath.kernel.LeasedTable;
-import io.herald.datapath.kernel.Nft;
 import io.herald.datapath.pods.ledger.Detour;
 import io.herald.datapath.pods.ledger.PodDecisions;
 import io.herald.datapath.pods.ledger.PodDecisions.Check;
@@ -12,8 +9,6 @@ import io.herald.datapath.pods.ledger.Reset;
 import io.herald.datapath.pods.ledger.ServicePod;
 import io.herald.datapath.pods.ledger.Sweep;
 import io.herald.datapath.pods.ledger.SweepSchedule;
-import io.herald.datapath.pods.script.DetourRules;
-import io.herald.datapath.pods.script.HoldRules;
 import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
@@ -21,7 +16,6 @@ import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.AddressMap;
-import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,21 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class PodRules {
   private static final Logger log = LoggerFactory.getLogger(PodRules.class);
 
-  /**
-   * How long the rules keep working after the speaker has stopped. The time is short, because they
-   * contain pod addresses, which nothing updates without a speaker.
-   */
-  private static final Duration LEASE = Duration.ofSeconds(20);
-
-  /**
-   * Reads the conntrack entries of some pods, or all entries if the set is empty. It deletes the
-   * matching ones, and returns their number.
-   */
-  @FunctionalInterface
-  public interface ConntrackPass {
-    int delete(Set<IpAddress> pods, Predicate<Flow> unwanted) throws IOException;
-  }
-
   /** A sweep that has been started, and the time at which it finishes. */
   private record RunningSweep(Sweep sweep, CompletableFuture<Long> finishedAt) {}
 
@@ -72,11 +50,9 @@ public final class PodRules {
   private final boolean skips;
   private final Duration silentNodeTimeout;
   private final SilentPodDetector silentPods;
-  private final ConntrackPass conntrack;
-  private final LeasedTable detourTable;
-  private final LeasedTable holdTable;
+  private final PodKernel kernel;
   private final SynProbes<ServicePod> probes;
-  private final Executor sweeper = Threads.pool("herald-sweep", 2, 100);
+  private final Executor sweeper;
   private final List<RunningSweep> running = new ArrayList<>();
   private final ResetLog resets = new ResetLog();
   private SweepSchedule schedule = new SweepSchedule();
@@ -95,25 +71,24 @@ public final class PodRules {
    * @param silentNodeTimeout how long a node must be dead before the connections to its pods are
    *     reset. Zero turns off passing packets between nodes, so packets are not held either,
    *     because their connections could not continue
+   * @param sweeper runs the sweeps, and must be able to run two at once
    */
   public PodRules(
       String node,
       boolean skips,
       Duration silentNodeTimeout,
-      Nft nft,
+      PodKernel kernel,
       SilentPodDetector silentPods,
-      SynSender sender,
-      ConntrackPass conntrack) {
+      Executor sweeper) {
     this.node = node;
     this.skips = skips;
     this.silentNodeTimeout = silentNodeTimeout;
     this.silentPods = silentPods;
-    this.conntrack = conntrack;
-    detourTable = new LeasedTable(nft, DetourRules.TABLE, LEASE);
-    holdTable = new LeasedTable(nft, HoldRules.TABLE, LEASE);
+    this.kernel = kernel;
+    this.sweeper = sweeper;
     ledger = new PodLedger(node, skips, silentNodeTimeout, schedule);
     decisions = ledger.decide(Set.of(), 0);
-    probes = new SynProbes<>(sender, this::recordProbe);
+    probes = new SynProbes<>(kernel, this::recordProbe);
   }
 
   /**
@@ -139,7 +114,7 @@ public final class PodRules {
       Map<String, Long> declaredDeadAt,
       NodeView nodes,
       Map<String, Long> boots) {
-    long now = System.nanoTime();
+    long now = kernel.now();
     deadNodes = skips ? declaredDeadAt.keySet() : Set.of();
     silentPods.update(table.orElse(AddressMap.empty()), links, deadNodes);
     if (table.isPresent() && (skips || !silentNodeTimeout.isZero())) {
@@ -173,12 +148,12 @@ public final class PodRules {
   }
 
   private void recordProbe(ServicePod pod, ProbeReply reply) {
-    ledger.recordProbe(pod, reply, System.nanoTime());
+    ledger.recordProbe(pod, reply, kernel.now());
   }
 
   public void loadDetours() throws IOException, InterruptedException {
     detoursLoaded = false;
-    boolean replaced = detourTable.sync(DetourRules.script(decisions.detours()), System.nanoTime());
+    boolean replaced = kernel.loadDetours(decisions.detours());
     detoursLoaded = true;
     if (replaced && !skippedPods().isEmpty()) {
       schedule.repeatDeletions();
@@ -190,9 +165,7 @@ public final class PodRules {
   }
 
   public void loadHolds() throws IOException, InterruptedException {
-    holdTable.sync(
-        HoldRules.script(silentNodeTimeout.isZero() ? Set.of() : decisions.held()),
-        System.nanoTime());
+    kernel.loadHolds(silentNodeTimeout.isZero() ? Set.of() : decisions.held());
   }
 
   /**
@@ -201,7 +174,7 @@ public final class PodRules {
    * @throws IOException if conntrack cannot be read, or if the last sweep has failed
    */
   public void cleanConntrack() throws IOException {
-    long now = System.nanoTime();
+    long now = kernel.now();
     resets.endPeriodIfDue(now);
     if (sweepDueIn(now) <= 0) {
       schedule.start(decisions.deletions(), now).forEach(targets -> startSweep(targets, now));
@@ -230,11 +203,10 @@ public final class PodRules {
    */
   private void lookUpConnections(List<Check> checks, long now) throws IOException {
     Map<TcpConnection, Flow> flows =
-        Conntrack.find(checks.stream().flatMap(check -> check.connections().stream()).toList());
+        kernel.find(checks.stream().flatMap(check -> check.connections().stream()).toList());
     Map<Reset, List<Flow>> stalled = new HashMap<>();
     checks.forEach(check -> stalled.putAll(ledger.recordLookup(check, flows, now)));
-    Conntrack.delete(
-        stalled.values().stream().flatMap(List::stream).map(Flow::connection).toList());
+    kernel.delete(stalled.values().stream().flatMap(List::stream).map(Flow::connection).toList());
     stalled.forEach(
         (reset, deleted) -> {
           int connections = (int) deleted.stream().filter(Flow::answered).count();
@@ -260,12 +232,12 @@ public final class PodRules {
     sweeper.execute(
         () -> {
           try {
-            int count = conntrack.delete(sweep.filter(), sweep::visit);
+            int count = kernel.sweep(sweep.filter(), sweep::visit);
             log.atDebug()
                 .addKeyValue("pods", targets.size())
                 .addKeyValue("deleted", count)
                 .log("swept conntrack");
-            result.complete(System.nanoTime());
+            result.complete(kernel.now());
           } catch (Throwable e) {
             result.completeExceptionally(e);
           }
@@ -300,8 +272,8 @@ public final class PodRules {
 
   /** Deletes the nftables tables, and stops the detector of silent pods. */
   public void remove() throws IOException, InterruptedException {
-    detourTable.sync("", 0);
-    holdTable.sync("", 0);
+    kernel.loadDetours(List.of());
+    kernel.loadHolds(Set.of());
     silentPods.stopAndDelete();
   }
 }

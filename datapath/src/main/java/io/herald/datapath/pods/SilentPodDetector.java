@@ -1,32 +1,25 @@
 package io.herald.datapath.pods;
 
-import io.herald.datapath.kernel.Conntrack;
-import io.herald.datapath.kernel.LeasedTable;
-import io.herald.datapath.kernel.NfTables;
-import io.herald.datapath.kernel.Nft;
-import io.herald.datapath.kernel.script.TableContent;
 import io.herald.datapath.pods.ledger.Destination;
 import io.herald.datapath.pods.script.SampleRules;
 import io.herald.datapath.pods.script.SampleRules.Sample;
 import io.herald.datapath.pods.silence.SilentPods;
 import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
-import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.TcpConnection;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.SilentPod;
 import io.herald.model.plan.AddressMap;
+import io.herald.model.plan.AddressSet;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.runtime.threads.Loop;
 import io.herald.runtime.threads.Progress;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,8 +63,6 @@ public final class SilentPodDetector implements AutoCloseable {
   /** The age from which a client's unanswered SYN causes probes of the pod that it was sent to. */
   private static final Duration OVERDUE = Duration.ofMillis(100);
 
-  private static final Duration LEASE = Duration.ofMinutes(10);
-
   /** The maximum number of unresponsive pods that are listed for operators. */
   private static final int MAX_REPORTED = 100;
 
@@ -86,6 +77,7 @@ public final class SilentPodDetector implements AutoCloseable {
   private record PendingSample(Sample sample, long sentAt) {}
 
   private final boolean skips;
+  private final PodKernel kernel;
   private final Consumer<List<SilentPod>> onReport;
   private final Loop loop = new Loop("herald-samples", this::round);
   private final Set<IpAddress> visited = ConcurrentHashMap.newKeySet();
@@ -100,16 +92,14 @@ public final class SilentPodDetector implements AutoCloseable {
   private volatile Runnable onChange = () -> {};
 
   // Only the thread of the loop uses the fields below, until that thread has ended.
-  private final LeasedTable sampleTable;
   private final SilentPods pods;
-  private final ArrivalReader arrivals = new ArrivalReader();
+  private final ArrivalReader arrivals;
   private final List<PendingSample> pendingSamples = new ArrayList<>();
   private final SynProbes<Destination> probes;
   private Inputs applied = new Inputs(AddressMap.empty(), List.of(), Set.of());
-  private TableContent content = TableContent.NONE;
   private Set<Sample> seen = Set.of();
-  private long syncedAt = System.nanoTime() - IDLE_INTERVAL.toNanos();
-  private long sampledAt = System.nanoTime() - IDLE_AFTER.toNanos();
+  private long syncedAt;
+  private long sampledAt;
 
   /**
    * Creates a detector, which does nothing until {@link #start} is called.
@@ -119,12 +109,15 @@ public final class SilentPodDetector implements AutoCloseable {
    * @param onReport receives the list of unresponsive pods whenever it changes, and must not block
    */
   public SilentPodDetector(
-      String node, boolean skips, Nft nft, SynSender sender, Consumer<List<SilentPod>> onReport) {
+      String node, boolean skips, PodKernel kernel, Consumer<List<SilentPod>> onReport) {
     this.skips = skips;
     this.onReport = onReport;
-    sampleTable = new LeasedTable(nft, SampleRules.TABLE, LEASE);
+    this.kernel = kernel;
+    arrivals = new ArrivalReader(kernel);
+    syncedAt = kernel.now() - IDLE_INTERVAL.toNanos();
+    sampledAt = kernel.now() - IDLE_AFTER.toNanos();
     pods = new SilentPods(node);
-    probes = new SynProbes<>(sender, pods::recordProbe);
+    probes = new SynProbes<>(kernel, pods::recordProbe);
   }
 
   public void start() {
@@ -192,15 +185,25 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   private void round(Progress progress) throws InterruptedException {
-    long now = System.nanoTime();
+    Duration pause = check();
+    progress.markIdle();
+    LockSupport.parkNanos(this, pause.toNanos());
+  }
+
+  /**
+   * Does one round, and returns the pause before the next. Call this method only if the detector's
+   * own thread has not been started.
+   */
+  public Duration check() throws InterruptedException {
+    long now = kernel.now();
     try {
       if (inputs.isPresent()) {
         syncRules(inputs.get(), now);
         readSamples();
         judgeSamples();
-        failingPorts = arrivals.read(families(), System.nanoTime());
+        failingPorts = arrivals.read(kernel.now());
         probes.collect();
-        pods.probes(System.nanoTime())
+        pods.probes(kernel.now())
             .forEach(
                 probe ->
                     probes.send(probe.destination(), probe.destination().pod(), probe.podPort()));
@@ -216,10 +219,9 @@ public final class SilentPodDetector implements AutoCloseable {
       pendingSamples.clear();
       failingPorts = List.of();
     }
-    publish(System.nanoTime());
+    publish(kernel.now());
     boolean busy = problem.isEmpty() && (pods.isBusy() || now - sampledAt < IDLE_AFTER.toNanos());
-    progress.markIdle();
-    LockSupport.parkNanos(this, (busy ? BUSY_INTERVAL : IDLE_INTERVAL).toNanos());
+    return busy ? BUSY_INTERVAL : IDLE_INTERVAL;
   }
 
   private void syncRules(Inputs next, long now) throws IOException, InterruptedException {
@@ -227,29 +229,16 @@ public final class SilentPodDetector implements AutoCloseable {
       pods.updateTable(skips ? next.table() : AddressMap.empty());
       arrivals.updateTable(next.table());
     }
-    if (!next.table().keySet().equals(applied.table().keySet())
-        || !next.links().equals(applied.links())) {
-      content = SampleRules.content(next.table().keySet(), next.links());
-    }
     applied = next;
     if (now - syncedAt >= IDLE_INTERVAL.toNanos()) {
       syncedAt = now;
-      sampleTable.sync(content, now);
+      kernel.loadSampling(next.table().keySet(), next.links());
     }
-  }
-
-  private List<IpFamily> families() {
-    return content.isEmpty() ? List.of() : List.of(IpFamily.values());
   }
 
   private void readSamples() throws IOException {
-    Map<Sample, Duration> remaining = new HashMap<>();
-    for (IpFamily family : families()) {
-      remaining.putAll(
-          NfTables.expiring(
-              SampleRules.TABLE, SampleRules.set(family), key -> sample(key, family)));
-    }
-    long now = System.nanoTime();
+    Map<Sample, Duration> remaining = kernel.samples();
+    long now = kernel.now();
     remaining.forEach(
         (sample, time) -> {
           if (!seen.contains(sample)) {
@@ -263,10 +252,6 @@ public final class SilentPodDetector implements AutoCloseable {
     seen = remaining.keySet();
   }
 
-  private static Sample sample(ByteBuffer key, IpFamily family) {
-    return new Sample(NfTables.interfaceIndex(key), NfTables.connection(key, family));
-  }
-
   /**
    * Looks up in conntrack whether pods have answered the recorded SYNs of clients, and records the
    * results. A SYN whose handshake may still complete is kept for the next call. A SYN without a
@@ -274,10 +259,9 @@ public final class SilentPodDetector implements AutoCloseable {
    * connection.
    */
   private void judgeSamples() throws IOException {
-    long now = System.nanoTime();
+    long now = kernel.now();
     Map<TcpConnection, Flow> flows =
-        Conntrack.find(
-            pendingSamples.stream().map(pending -> pending.sample().connection()).toList());
+        kernel.find(pendingSamples.stream().map(pending -> pending.sample().connection()).toList());
     List<ClientAnswer> recent = new ArrayList<>(answers);
     recent.removeIf(answer -> now - answer.at() > SampleRules.LIFETIME.toNanos());
     List<PendingSample> open = new ArrayList<>();
@@ -338,7 +322,7 @@ public final class SilentPodDetector implements AutoCloseable {
   void stopAndDelete() throws IOException, InterruptedException {
     close();
     if (loop.join(IDLE_INTERVAL)) {
-      sampleTable.sync("", 0);
+      kernel.loadSampling(AddressSet.EMPTY, List.of());
     }
   }
 

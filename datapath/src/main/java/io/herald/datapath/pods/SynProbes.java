@@ -1,7 +1,5 @@
 package io.herald.datapath.pods;
 
-import io.herald.datapath.kernel.Conntrack;
-import io.herald.datapath.kernel.ConntrackSettings;
 import io.herald.datapath.pods.ledger.ProbeReply;
 import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
@@ -32,12 +30,12 @@ final class SynProbes<K> {
     }
   }
 
-  private final SynSender sender;
+  private final PodKernel kernel;
   private final BiConsumer<K, ProbeReply> results;
   private final List<Pending<K>> pending = new ArrayList<>();
 
-  SynProbes(SynSender sender, BiConsumer<K, ProbeReply> results) {
-    this.sender = sender;
+  SynProbes(PodKernel kernel, BiConsumer<K, ProbeReply> results) {
+    this.kernel = kernel;
     this.results = results;
   }
 
@@ -52,17 +50,17 @@ final class SynProbes<K> {
    * would not track it, because the missing entry would look like that reset.
    */
   void sendWithAck(K key, IpAddress pod, int port) {
-    send(key, pod, port, ConntrackSettings.current().tracksWithoutSyn());
+    send(key, pod, port, kernel.tracksWithoutSyn());
   }
 
   private void send(K key, IpAddress pod, int port, boolean withAck) {
-    sender
+    kernel
         .send(pod, port, false)
         .ifPresentOrElse(
             syn -> {
               Optional<TcpConnection> ack =
-                  withAck ? sender.send(pod, port, true) : Optional.empty();
-              pending.add(new Pending<>(key, syn, ack, System.nanoTime()));
+                  withAck ? kernel.send(pod, port, true) : Optional.empty();
+              pending.add(new Pending<>(key, syn, ack, kernel.now()));
             },
             () -> results.accept(key, ProbeReply.NONE));
   }
@@ -73,11 +71,11 @@ final class SynProbes<K> {
    * conntrack cannot be read, the pending probes are forgotten.
    */
   void collect() throws IOException {
-    long now = System.nanoTime();
+    long now = kernel.now();
     List<Pending<K>> probes = List.copyOf(pending);
     pending.clear();
     Map<TcpConnection, Flow> flows =
-        Conntrack.find(probes.stream().flatMap(Pending::connections).toList());
+        kernel.find(probes.stream().flatMap(Pending::connections).toList());
     List<TcpConnection> finished = new ArrayList<>();
     for (Pending<K> probe : probes) {
       ProbeReply reply = reply(probe, flows);
@@ -88,7 +86,7 @@ final class SynProbes<K> {
         probe.connections().forEach(finished::add);
       }
     }
-    Conntrack.delete(finished);
+    kernel.delete(finished);
   }
 
   private static ProbeReply reply(Pending<?> probe, Map<TcpConnection, Flow> flows) {
