@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Beyond that, the largest namespace is left out. None of its pods is then marked as not ready,
  * because one of them may be the last of a Service.
  */
-final class EndpointSurvey {
+public final class EndpointSurvey {
   private static final Logger log = LoggerFactory.getLogger(EndpointSurvey.class);
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
   private static final String HEADLESS = "service.kubernetes.io/headless";
@@ -95,11 +95,11 @@ final class EndpointSurvey {
   private final Set<String> leftOut = new HashSet<>();
   private long totalBytes;
 
-  EndpointSurvey(String node) {
+  public EndpointSurvey(String node) {
     this.node = node;
   }
 
-  void add(JsonObject slice) {
+  public void add(JsonObject slice) {
     JsonObject metadata = Json.child(slice, "metadata");
     String name = Json.text(metadata, "labels", SERVICE_NAME);
     ServiceKey service = new ServiceKey(Json.text(metadata, "namespace"), name);
@@ -200,7 +200,7 @@ final class EndpointSurvey {
   }
 
   /** Returns the number of the node's pods to which kube-proxy sends connections. */
-  int size() {
+  public int size() {
     return (int) proxied().count();
   }
 
@@ -217,7 +217,7 @@ final class EndpointSurvey {
   }
 
   /** Returns the node's pods that are not serving. */
-  Set<ObjectRef> unready() {
+  public Set<ObjectRef> unready() {
     return unready.keySet();
   }
 
@@ -233,7 +233,7 @@ final class EndpointSurvey {
    * @param silent the unreachable nodes, whose pods do not count as serving
    * @param announced the Services whose addresses Herald announces
    */
-  List<ObjectRef> expendable(Set<String> silent, Set<ServiceKey> announced) {
+  public List<ObjectRef> expendable(Set<String> silent, Set<ServiceKey> announced) {
     Set<Long> silentNodes = silent.stream().map(Hashes::name).collect(Collectors.toSet());
     return proxied()
         .filter(pod -> !leftOut.contains(pod.namespace()))
