@@ -5,6 +5,7 @@ import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.model.net.IpAddress;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.settings.SettingsLoader;
+import io.herald.speaker.simulation.kubernetes.Kubernetes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -35,6 +36,7 @@ public final class World extends VirtualTime {
   public final List<Machine> machines = new ArrayList<>();
   public final List<IpAddress> addresses = new ArrayList<>();
   final Services services;
+  public final Kubernetes kubernetes;
 
   /** The shipped default settings, with the node rules on or off. */
   public final Settings settings;
@@ -88,6 +90,7 @@ public final class World extends VirtualTime {
       machines.add(new Machine(this, i, socketAddress(i)));
     }
     services = new Services(machines, addresses);
+    kubernetes = new Kubernetes(this);
     // The machines start at different times, so that their heartbeats are staggered.
     machines.forEach(machine -> after(random.nextInt((int) (500 * MS)), machine::start));
   }

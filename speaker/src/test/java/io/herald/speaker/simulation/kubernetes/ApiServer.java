@@ -44,15 +44,18 @@ public final class ApiServer {
 
   public boolean isUp() {
     return !stopped
-        && (host == null || (host.powered && cluster.time.now >= host.bootedAt + START));
+        && (host == null
+            || (host.machine.runsProcesses() && cluster.world.now >= host.bootedAt + START));
   }
 
   /** Returns whether a request from this node would be answered now. */
   public boolean isReachedBy(ClusterNode node) {
     return isUp()
-        && node.powered
+        && node.machine.runsProcesses()
         && (host == node
-            || (!node.cutOffFromApi && (host == null || cluster.connected.test(node, host))));
+            || (host == null
+                ? node.machine.isOnline()
+                : cluster.world.connected(node.machine, host.machine)));
   }
 
   /** Runs the action of a controller or an operator now, or when the server is back. */

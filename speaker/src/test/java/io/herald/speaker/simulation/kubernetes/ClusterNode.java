@@ -2,13 +2,11 @@ package io.herald.speaker.simulation.kubernetes;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
-import io.herald.model.api.PodWithdrawal;
 import io.herald.model.net.Cidr;
-import io.herald.model.net.IpAddress;
+import io.herald.speaker.simulation.Machine;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 
 /** A machine as Kubernetes sees it: its Node, its kubelet and its kube-proxy's watch. */
 public final class ClusterNode {
@@ -22,13 +20,8 @@ public final class ClusterNode {
 
   public final int index;
   public final String name;
-  public final IpAddress address;
+  public final Machine machine;
   public final ProxyWatch proxy;
-  public boolean powered = true;
-  public int boots = 1;
-
-  /** Whether the node does not reach an API server on another machine, as while it is silent. */
-  public boolean cutOffFromApi;
 
   /** Whether the kubelet does nothing, while the node's pods and its kube-proxy go on. */
   public boolean kubeletHangs;
@@ -37,22 +30,23 @@ public final class ClusterNode {
   public boolean cordoned;
   public boolean readyUnknown;
   final Map<String, String> labels = new TreeMap<>();
-  int reportedBoots = 1;
+  int reportedBoots;
 
   final Kubelet kubelet;
   long bootedAt = Long.MIN_VALUE / 2;
   private final Kubernetes cluster;
   private long lastSeen;
 
-  ClusterNode(Kubernetes cluster, int index, String name, IpAddress address) {
+  ClusterNode(Kubernetes cluster, Machine machine) {
     this.cluster = cluster;
-    this.index = index;
-    this.name = name;
-    this.address = address;
+    this.machine = machine;
+    index = machine.index;
+    name = machine.name;
+    reportedBoots = machine.boots;
     proxy = new ProxyWatch(cluster, this);
     kubelet = new Kubelet(cluster, this);
-    lastSeen = cluster.time.now;
-    cluster.time.after(MONITOR_PERIOD, this::monitor);
+    lastSeen = cluster.world.now;
+    cluster.world.after(MONITOR_PERIOD, this::monitor);
   }
 
   /** Returns the range of the addresses of this node's pods. */
@@ -60,32 +54,21 @@ public final class ClusterNode {
     return Cidr.parse("10.244." + index + ".0/24");
   }
 
+  /** Returns whether a request of a process on this node would be answered now. */
   public boolean reachesApi() {
     return cluster.api.isReachedBy(this);
   }
 
-  /** Returns the access to the API with which this node's speaker marks pods. */
-  public PodWithdrawal podWithdrawal(Executor speaker) {
-    return new SimulatedPodWithdrawal(cluster, this, speaker);
+  void lostPower() {
+    proxy.lostPower();
+    kubelet.lostPower();
   }
 
-  public void powerOff() {
-    if (powered) {
-      powered = false;
-      proxy.lostPower();
-      kubelet.lostPower();
-    }
-  }
-
-  public void boot() {
-    if (!powered) {
-      powered = true;
-      kubeletHangs = false;
-      boots++;
-      bootedAt = cluster.time.now;
-      proxy.booted();
-      kubelet.booted();
-    }
+  void booted() {
+    kubeletHangs = false;
+    bootedAt = cluster.world.now;
+    proxy.booted();
+    kubelet.booted();
   }
 
   public boolean hasLabel(String label) {
@@ -94,13 +77,13 @@ public final class ClusterNode {
 
   /** Adds or removes a label without a value. */
   public void label(String label, boolean present) {
-    cluster.time.note(name, (present ? "gets" : "loses") + " the label " + label);
+    cluster.world.note(name, (present ? "gets" : "loses") + " the label " + label);
     labels.compute(label, (key, before) -> present ? "" : null);
     publish();
   }
 
   public void cordon(boolean on) {
-    cluster.time.note(name, on ? "is cordoned" : "is uncordoned");
+    cluster.world.note(name, on ? "is cordoned" : "is uncordoned");
     cordoned = on;
     publish();
   }
@@ -110,28 +93,16 @@ public final class ClusterNode {
     cluster.api.written(() -> Manifests.node(this), false);
   }
 
-  /** Runs an action after {@code delay}, unless the node has lost power by then. */
-  void whileUp(long delay, Runnable action) {
-    int boot = boots;
-    cluster.time.after(
-        delay,
-        () -> {
-          if (powered && boots == boot) {
-            action.run();
-          }
-        });
-  }
-
   /** Does the work of the node controller, which waits anew after an outage of the API server. */
   private void monitor() {
-    cluster.time.after(MONITOR_PERIOD, this::monitor);
-    long silence = cluster.time.now - lastSeen;
+    cluster.world.after(MONITOR_PERIOD, this::monitor);
+    long silence = cluster.world.now - lastSeen;
     if (!cluster.api.isUp()) {
-      lastSeen = cluster.time.now;
+      lastSeen = cluster.world.now;
     } else if (reachesApi() && !kubeletHangs) {
       reportStatus();
     } else if (silence > GRACE_PERIOD && !readyUnknown) {
-      cluster.time.note(name, "is not Ready");
+      cluster.world.note(name, "is not Ready");
       readyUnknown = true;
       publish();
       pods().forEach(pod -> pod.setReady(false, "is not ready, because its Node is not"));
@@ -142,11 +113,11 @@ public final class ClusterNode {
 
   /** Records a request of the kubelet. */
   void reportStatus() {
-    lastSeen = cluster.time.now;
-    if (readyUnknown || reportedBoots != boots) {
-      cluster.time.note(name, "is Ready");
+    lastSeen = cluster.world.now;
+    if (readyUnknown || reportedBoots != machine.boots) {
+      cluster.world.note(name, "is Ready");
       readyUnknown = false;
-      reportedBoots = boots;
+      reportedBoots = machine.boots;
       publish();
     }
   }

@@ -36,7 +36,7 @@ public final class Deployment {
     hasProbe = cluster.oneIn(2);
     preStop = cluster.oneIn(4) ? 0 : cluster.millis(0, 15_000);
     cluster.deployments.add(this);
-    cluster.time.note(
+    cluster.world.note(
         name, (hasProbe ? "has a" : "has no") + " probe, preStop " + preStop / MS + " ms");
   }
 
@@ -51,13 +51,13 @@ public final class Deployment {
   }
 
   public void scale(int next) {
-    cluster.time.note(name, "is scaled to " + next);
+    cluster.world.note(name, "is scaled to " + next);
     replicas = next;
     reconcile();
   }
 
   public void update(Strategy next) {
-    cluster.time.note(name, "is updated with " + next);
+    cluster.world.note(name, "is updated with " + next);
     strategy = next;
     version++;
     reconcile();
@@ -71,7 +71,7 @@ public final class Deployment {
   /** Runs a pod that has these labels, but not the ports. */
   void runJob() {
     Pod job = schedule(false);
-    cluster.time.after(cluster.millis(5000, 60_000), () -> cluster.api.whenUp(() -> delete(job)));
+    cluster.world.after(cluster.millis(5000, 60_000), () -> cluster.api.whenUp(() -> delete(job)));
   }
 
   /** Returns the replicas that are not terminating. */
@@ -135,7 +135,7 @@ public final class Deployment {
 
   /** Lets the controllers react to a change of a pod in the API. */
   void changed(Pod pod, String what) {
-    cluster.time.note(name, pod + " " + what);
+    cluster.world.note(name, pod + " " + what);
     cluster.services.stream()
         .filter(service -> service.selected == this)
         .forEach(LoadBalancer::syncSlices);

@@ -58,7 +58,7 @@ final class Kubelet {
   /** Restarts the pod's container, which keeps the pod's address. */
   void restart(Pod pod) {
     if (pod.running && !pod.stopping) {
-      cluster.time.note(pod.app.name, pod + " exits, and will be restarted");
+      cluster.world.note(pod.app.name, pod + " exits, and will be restarted");
       setRunning(pod, false);
       start(pod, cluster.millis(1500, 10_000));
       later(pod, cluster.millis(50, EXIT_NOTICED), () -> probed(pod, false));
@@ -67,7 +67,7 @@ final class Kubelet {
 
   /** Ends the pod's process for good, and then removes the pod from the API. */
   void exit(Pod pod) {
-    cluster.time.note(pod.app.name, pod + " exits");
+    cluster.world.note(pod.app.name, pod + " exits");
     pod.stopping = true;
     setRunning(pod, false);
     long noticed = cluster.millis(50, EXIT_NOTICED);
@@ -92,7 +92,7 @@ final class Kubelet {
 
   /** Starts the node's pods again. A kubelet learns of them only from the API server. */
   void booted() {
-    node.whileUp(cluster.millis(100, 3000), () -> send(this::list));
+    node.machine.inKernel(cluster.millis(100, 3000), () -> send(this::list));
   }
 
   private void list() {
@@ -108,7 +108,7 @@ final class Kubelet {
   }
 
   void reconcileLater(Pod pod) {
-    node.whileUp(cluster.millis(0, STATUS_SYNC), () -> report(pod));
+    node.machine.inKernel(cluster.millis(0, STATUS_SYNC), () -> report(pod));
   }
 
   private void start(Pod pod, long delay) {
@@ -125,7 +125,7 @@ final class Kubelet {
     if (pod.address == null) {
       pod.address = nextAddress();
     }
-    cluster.time.note(pod.app.name, pod + " runs at " + pod.address);
+    cluster.world.note(pod.app.name, pod + " runs at " + pod.address);
     setRunning(pod, true);
     // The kubelet usually reports a pod without a probe as ready together with its address.
     boolean slow = pod.version == pod.app.slowVersion;
@@ -169,7 +169,7 @@ final class Kubelet {
   }
 
   private void send(Runnable action) {
-    if (node.powered) {
+    if (node.machine.powered) {
       connection.send(action);
     }
   }
@@ -177,7 +177,7 @@ final class Kubelet {
   /** Runs an action unless the pod has been restarted, or the node has lost power, by then. */
   private void later(Pod pod, long delay, Runnable action) {
     int attempt = pod.attempts;
-    node.whileUp(
+    node.machine.inKernel(
         delay,
         () -> {
           if (pod.attempts == attempt) {

@@ -2,12 +2,16 @@ package io.herald.speaker.simulation.kubernetes;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
+import io.herald.model.api.PodWithdrawal;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServicePort;
-import io.herald.speaker.simulation.VirtualTime;
+import io.herald.speaker.simulation.Machine;
+import io.herald.speaker.simulation.Observer;
+import io.herald.speaker.simulation.Speaker;
+import io.herald.speaker.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -30,19 +34,27 @@ public final class Kubernetes {
   /** The longest time until a kube-proxy has written the rules for a change, in milliseconds. */
   public int proxyLag = 20;
 
-  final VirtualTime time;
-  final BiPredicate<ClusterNode, ClusterNode> connected;
+  final World world;
   final List<Consumer<Pod>> processListeners = new ArrayList<>();
+  final List<Consumer<Pod>> markListeners = new ArrayList<>();
   private int names;
 
-  /**
-   * Creates a cluster without nodes.
-   *
-   * @param connected whether frames pass both ways between two different nodes
-   */
-  public Kubernetes(VirtualTime time, BiPredicate<ClusterNode, ClusterNode> connected) {
-    this.time = time;
-    this.connected = connected;
+  /** Creates a cluster with a Node for each machine, and without applications. */
+  public Kubernetes(World world) {
+    this.world = world;
+    world.machines.forEach(machine -> nodes.add(new ClusterNode(this, machine)));
+    world.observe(
+        new Observer() {
+          @Override
+          public void booted(Machine machine) {
+            node(machine).booted();
+          }
+
+          @Override
+          public void poweredOff(Machine machine) {
+            node(machine).lostPower();
+          }
+        });
   }
 
   /**
@@ -59,13 +71,8 @@ public final class Kubernetes {
     return (Kubelet.LAG + sliceLag + watchLag + proxyLag) * MS;
   }
 
-  /** Adds a node that has power, and whose kubelet and kube-proxy run. */
-  public ClusterNode addNode(String name, IpAddress address) {
-    ClusterNode node = new ClusterNode(this, nodes.size(), name, address);
-    nodes.add(node);
-    node.publish();
-    services.forEach(node.proxy::send);
-    return node;
+  public ClusterNode node(Machine machine) {
+    return nodes.get(machine.index);
   }
 
   public ClusterNode node(String name) {
@@ -104,6 +111,21 @@ public final class Kubernetes {
     return deployments.stream().flatMap(app -> app.pods.stream());
   }
 
+  /** Returns the pod that has this address on its node now. */
+  public Optional<Pod> podAt(IpAddress address) {
+    return pods().filter(pod -> address.equals(pod.address)).findFirst();
+  }
+
+  /** Returns the access to the API with which a speaker marks pods. */
+  public PodWithdrawal podWithdrawal(Speaker speaker) {
+    return new SimulatedPodWithdrawal(this, speaker);
+  }
+
+  /** Calls the listener whenever a speaker has marked a pod as not ready. */
+  public void onMark(Consumer<Pod> listener) {
+    markListeners.add(listener);
+  }
+
   /** Calls the listener whenever {@link Pod#running} has changed. */
   public void onProcessChange(Consumer<Pod> listener) {
     processListeners.add(listener);
@@ -114,15 +136,15 @@ public final class Kubernetes {
   }
 
   long millis(int min, int max) {
-    return (min + time.random.nextInt(max - min + 1)) * MS;
+    return (min + world.random.nextInt(max - min + 1)) * MS;
   }
 
   boolean oneIn(int cases) {
-    return time.random.nextInt(cases) == 0;
+    return world.random.nextInt(cases) == 0;
   }
 
   <T> T any(List<T> choices) {
-    return choices.get(time.random.nextInt(choices.size()));
+    return choices.get(world.random.nextInt(choices.size()));
   }
 
   @Override

@@ -33,7 +33,7 @@ final class Lag {
   }
 
   void send(Runnable delivery) {
-    long due = cluster.time.now + cluster.millis(1, maxMillis.getAsInt());
+    long due = cluster.world.now + cluster.millis(1, maxMillis.getAsInt());
     messages.add(new Message(due, delivery));
     if (messages.size() == 1) {
       deliverAt(due);
@@ -49,7 +49,7 @@ final class Lag {
 
   private void deliverAt(long time) {
     int timer = ++timers;
-    cluster.time.at(
+    cluster.world.at(
         time,
         () -> {
           if (timer == timers) {
@@ -60,7 +60,7 @@ final class Lag {
 
   private void deliver() {
     if (!passes.getAsBoolean()) {
-      deliverAt(cluster.time.now + retry);
+      deliverAt(cluster.world.now + retry);
       retry = Math.min(2 * retry, LAST_RETRY);
       return;
     }

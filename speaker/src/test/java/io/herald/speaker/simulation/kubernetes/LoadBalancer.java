@@ -74,7 +74,7 @@ public final class LoadBalancer {
 
   /** Writes the Service object. */
   public void publish() {
-    cluster.time.note(name, deleted ? "is deleted" : describe());
+    cluster.world.note(name, deleted ? "is deleted" : describe());
     store(true);
     syncSlices();
   }
@@ -98,7 +98,7 @@ public final class LoadBalancer {
   void syncSlices() {
     if (!syncDue) {
       syncDue = true;
-      cluster.time.after(
+      cluster.world.after(
           cluster.millis(1, cluster.sliceLag), () -> cluster.api.whenUp(this::writeSlices));
     }
   }

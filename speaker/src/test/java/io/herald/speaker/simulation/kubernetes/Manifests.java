@@ -38,8 +38,7 @@ final class Manifests {
   static JsonObject node(ClusterNode node) {
     JsonObject ready =
         object(field("type", "Ready"), field("status", node.readyUnknown ? "Unknown" : "True"));
-    JsonObject address =
-        object(field("type", "InternalIP"), field("address", node.address.toString()));
+    JsonObject address = object(field("type", "InternalIP"), field("address", node.machine.host()));
     return object(
         field("apiVersion", "v1"),
         field("kind", "Node"),

@@ -77,10 +77,10 @@ public final class ProxyWatch {
   /** Stops kube-proxy for a while. */
   public void stop(long duration) {
     if (isHealthy()) {
-      cluster.time.note(node.name, "stops its kube-proxy for " + duration / MS + " ms");
+      cluster.world.note(node.name, "stops its kube-proxy for " + duration / MS + " ms");
       stopped = true;
-      stoppedAt = cluster.time.now;
-      node.whileUp(duration, () -> stopped = false);
+      stoppedAt = cluster.world.now;
+      node.machine.inKernel(duration, () -> stopped = false);
     }
   }
 
@@ -113,7 +113,7 @@ public final class ProxyWatch {
   }
 
   void booted() {
-    node.whileUp(cluster.millis(1000, 7000), () -> watch.send(this::list));
+    node.machine.inKernel(cluster.millis(1000, 7000), () -> watch.send(this::list));
   }
 
   private void list() {

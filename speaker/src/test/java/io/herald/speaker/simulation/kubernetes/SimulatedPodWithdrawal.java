@@ -3,11 +3,13 @@ package io.herald.speaker.simulation.kubernetes;
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
 import io.herald.bgp.Session;
+import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.endpoints.EndpointSurvey;
 import io.herald.model.api.Event;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.speaker.simulation.Speaker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
  */
 final class SimulatedPodWithdrawal implements PodWithdrawal {
   /** How long the requests of one operation are repeated before they fail. */
-  private static final long TIMEOUT = 3000 * MS;
+  private static final long TIMEOUT = Timeouts.FIRST_ATTEMPT.plus(Timeouts.REQUEST).toNanos();
 
   /** How long an entry in the Lease of the dead nodes is valid. */
   private static final long ENTRY_AGE = 60_000 * MS;
@@ -35,16 +36,11 @@ final class SimulatedPodWithdrawal implements PodWithdrawal {
 
   private final Kubernetes cluster;
   private final ClusterNode self;
-  private final Executor speaker;
+  private final Speaker speaker;
 
-  /**
-   * Creates the access of the speaker on the node {@code self}.
-   *
-   * @param speaker runs an action when the speaker's process is awake, and never once it is gone
-   */
-  SimulatedPodWithdrawal(Kubernetes cluster, ClusterNode self, Executor speaker) {
+  SimulatedPodWithdrawal(Kubernetes cluster, Speaker speaker) {
     this.cluster = cluster;
-    this.self = self;
+    self = cluster.node(speaker.machine);
     this.speaker = speaker;
   }
 
@@ -90,8 +86,8 @@ final class SimulatedPodWithdrawal implements PodWithdrawal {
       return new Outcome(List.of(), skipped, "a webhook has failed", true);
     }
     Set<String> dead = new HashSet<>(silent);
-    cluster.api.deadNodes.put(List.of(self.name, node), cluster.time.now);
-    cluster.api.deadNodes.values().removeIf(since -> cluster.time.now - since > ENTRY_AGE);
+    cluster.api.deadNodes.put(List.of(self.name, node), cluster.world.now);
+    cluster.api.deadNodes.values().removeIf(since -> cluster.world.now - since > ENTRY_AGE);
     cluster.api.deadNodes.keySet().forEach(entry -> dead.add(entry.get(1)));
     pods = survey.expendable(dead, announced);
     List<ObjectRef> marked = new ArrayList<>();
@@ -100,6 +96,7 @@ final class SimulatedPodWithdrawal implements PodWithdrawal {
         if (pod.ready) {
           pod.setReady(false, "is marked as not ready by " + self);
           pod.marked = true;
+          cluster.markListeners.forEach(listener -> listener.accept(pod));
           marked.add(reference);
         }
       }
@@ -139,7 +136,7 @@ final class SimulatedPodWithdrawal implements PodWithdrawal {
 
   private <T> CompletableFuture<T> request(Supplier<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    attempt(work, result, cluster.time.now + TIMEOUT, cluster.millis(10, 60));
+    attempt(work, result, cluster.world.now + TIMEOUT, cluster.millis(10, 60));
     return result;
   }
 
@@ -148,12 +145,12 @@ final class SimulatedPodWithdrawal implements PodWithdrawal {
         () -> {
           if (self.reachesApi()) {
             result.complete(work.get());
-          } else if (cluster.time.now >= end) {
+          } else if (cluster.world.now >= end) {
             result.completeExceptionally(new IOException(NO_ANSWER));
           } else {
             attempt(work, result, end, 500 * MS);
           }
         };
-    self.whileUp(delay, () -> speaker.execute(send));
+    speaker.later(delay, send);
   }
 }
