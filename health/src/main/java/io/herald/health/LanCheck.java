@@ -2,10 +2,9 @@ package io.herald.health;
 
 import io.herald.health.liveness.OwnConnectivity.Lan;
 import io.herald.health.neighbor.LanHostProbes;
-import io.herald.health.neighbor.LanReference;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
-import io.herald.health.peers.HeartbeatPort;
+import io.herald.health.peers.PeerNetwork;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import java.time.Duration;
@@ -24,7 +23,7 @@ import java.util.function.Consumer;
  * @param silent a node whose heartbeats have stopped. The check uses the interfaces that lead to it
  * @param since when the loss of the heartbeats was noticed, as {@link System#nanoTime}
  */
-record LanCheck(LanHostProbes lan, HeartbeatPort heartbeat, NodeIdentity silent, long since) {
+record LanCheck(LanHostProbes lan, PeerNetwork heartbeat, NodeIdentity silent, long since) {
 
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
@@ -36,20 +35,19 @@ record LanCheck(LanHostProbes lan, HeartbeatPort heartbeat, NodeIdentity silent,
   void run(Consumer<Lan> receiver) {
     IpAddress self = IpAddress.of(heartbeat.local().getAddress());
     List<Link> links = lan.links();
-    List<NeighborPath> paths = LanReference.paths(silent, self, links);
+    List<NeighborPath> paths = lan.referencePaths(silent, self);
     Lan unanswered = paths.isEmpty() ? withoutReference(self, links) : Lan.SILENT;
     lan.check(paths, TIMEOUT)
         .thenAccept(
             result ->
-                heartbeat
-                    .service()
-                    .withPeers(peers -> receiver.accept(isHeard(result) ? Lan.HEARD : unanswered)));
+                heartbeat.withPeers(
+                    peers -> receiver.accept(isHeard(result) ? Lan.HEARD : unanswered)));
   }
 
   private boolean isHeard(LanHostProbes.Result result) {
     return result == LanHostProbes.Result.ANSWERED
         || lan.hasReceivedSince(since)
-        || heartbeat.service().hearsAnyPeer();
+        || heartbeat.hearsAnyPeer();
   }
 
   private Lan withoutReference(IpAddress self, List<Link> links) {

@@ -2,15 +2,11 @@ package io.herald.health;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
+import io.herald.actors.inbox.ActorInbox;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
-import io.herald.health.forwarding.ServiceTester;
-import io.herald.health.forwarding.Topology;
-import io.herald.health.liveness.ForwardingResult;
 import io.herald.health.probe.KubeProxyHealth.Answers;
 import io.herald.health.probe.ServiceClient;
 import io.herald.health.probe.SocketTranslation;
@@ -31,27 +27,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actor that runs the {@link ForwardingCheck} and polls the health port of this node's
- * kube-proxy once per {@link #KUBE_PROXY_INTERVAL}. Each speaker runs one.
+ * kube-proxy every few seconds. Each speaker runs one. The logic is in {@link NodeChecksCore}.
  */
 public final class NodeChecks {
 
-  private static final Logger log = LoggerFactory.getLogger(NodeChecks.class);
-  private static final Duration KUBE_PROXY_INTERVAL = Duration.ofSeconds(3);
-
   /** A message to the {@link NodeChecks} actor. */
-  public sealed interface Command {}
+  public interface Command {}
 
   /** Delivers the allocator's new plan, which lists the Services to probe. */
   public record PlanChanged(Plan plan) implements Command {}
@@ -64,19 +51,8 @@ public final class NodeChecks {
       TestedService service, IpAddress address, ActorRef<ServiceTestAnswer> replyTo)
       implements Command {}
 
-  private record NodesChanged(NodeView nodes) implements Command {}
-
-  private record KubeProxyChecked(Answers answers) implements Command {}
-
-  private record Connected(boolean accepted) implements Command {}
-
-  private record TranslationTested(Optional<Boolean> translated) implements Command {}
-
-  private enum Timer implements Command {
-    TICK,
-    TEST_TICK,
-    CHECK_KUBE_PROXY
-  }
+  /** Delivers the failure detector's new view of the other nodes. */
+  public record NodesChanged(NodeView nodes) implements Command {}
 
   /**
    * The results of the forwarding check that this speaker publishes in its report to the other
@@ -104,60 +80,43 @@ public final class NodeChecks {
     void problemsFound(List<Problem> problems);
   }
 
-  private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
-  private final Supplier<CompletionStage<Answers>> kubeProxyHealth;
-  private final Supplier<List<ProbeTarget>> failingPorts;
-  private final NodeEvidence.Receiver health;
-  private final Listener listener;
-  private final ForwardingCheck check;
-  private final ServiceTester tester;
+  private record RealNode(
+      Supplier<CompletionStage<Answers>> proxies,
+      Supplier<List<ClientAnswer>> answers,
+      Supplier<List<ProbeTarget>> ports)
+      implements NodeChecksCore.OwnNode {
+    @Override
+    public CompletionStage<Answers> checkProxies() {
+      return proxies.get();
+    }
 
-  /**
-   * The replies to forwarding probes that the packet capture threads have received. The actor reads
-   * the queue at each tick, which saves waking it for every reply.
-   */
-  private final Queue<ProbeWire.Reply> replies = new ConcurrentLinkedQueue<>();
+    @Override
+    public List<ClientAnswer> clientAnswers() {
+      return answers.get();
+    }
 
-  private Topology topology;
-  private Duration tickInterval = Duration.ZERO;
-  private Outcome outcome = Outcome.NONE;
-  private Map<String, ForwardingResult> results = Map.of();
+    @Override
+    public List<ProbeTarget> failingPorts() {
+      return ports.get();
+    }
 
-  private NodeChecks(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      String node,
-      ProbeWire wire,
-      Supplier<CompletionStage<Answers>> kubeProxyHealth,
-      Supplier<List<ClientAnswer>> clientAnswers,
-      Supplier<List<ProbeTarget>> failingPorts,
-      Duration proofTime,
-      NodeEvidence.Receiver health,
-      Listener listener) {
-    this.failingPorts = failingPorts;
-    this.context = context;
-    this.timers = timers;
-    this.kubeProxyHealth = kubeProxyHealth;
-    this.health = health;
-    this.listener = listener;
-    topology = new Topology(node, new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
-    check =
-        new ForwardingCheck(
-            topology,
-            wire::send,
-            wire::cancel,
-            clientAnswers,
-            proofTime,
-            ThreadLocalRandom.current().nextInt(),
-            System.nanoTime());
-    tester = new ServiceTester(wire::send, wire::cancel, ThreadLocalRandom.current().nextInt());
-    wire.onReply(replies::add);
-    NodeFeed.of(context.getSystem())
-        .subscribe(context.messageAdapter(NodeView.class, NodesChanged::new));
-    tickEvery(ForwardingCheck.NORMAL_TICK);
-    timers.startTimerWithFixedDelay(Timer.CHECK_KUBE_PROXY, Duration.ZERO, KUBE_PROXY_INTERVAL);
+    @Override
+    public CompletionStage<Boolean> anyAccepts(List<ProbeTarget> services) {
+      return ServiceClient.anyAccepts(services);
+    }
+
+    @Override
+    public CompletionStage<Optional<Boolean>> testTranslation(ProbeTarget service) {
+      return SocketTranslation.test(service);
+    }
+
+    @Override
+    public Duration uptime() {
+      return Boot.uptime();
+    }
   }
+
+  private NodeChecks() {}
 
   /**
    * Creates the actor that runs the forwarding check for the speaker on {@code node}.
@@ -182,159 +141,24 @@ public final class NodeChecks {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers ->
-                    new NodeChecks(
-                            context,
-                            timers,
-                            node,
-                            wire,
-                            kubeProxyHealth,
-                            clientAnswers,
-                            failingPorts,
-                            proofTime,
-                            health,
-                            listener)
-                        .receive()));
-  }
-
-  private Behavior<Command> receive() {
-    return Behaviors.receive(Command.class)
-        .onMessage(
-            PlanChanged.class, event -> update(topology.reports(), topology.nodes(), event.plan()))
-        .onMessage(
-            ReportsChanged.class,
-            event -> update(new TreeMap<>(event.reports()), topology.nodes(), topology.plan()))
-        .onMessage(NodesChanged.class, this::onNodes)
-        .onMessage(Connected.class, this::onConnected)
-        .onMessage(KubeProxyChecked.class, this::onKubeProxyChecked)
-        .onMessage(TranslationTested.class, this::onTranslationTested)
-        .onMessageEquals(Timer.CHECK_KUBE_PROXY, this::checkKubeProxy)
-        .onMessage(TestService.class, this::onTestService)
-        .onMessageEquals(Timer.TEST_TICK, this::onTestTick)
-        .onMessageEquals(Timer.TICK, this::onTick)
-        .build();
-  }
-
-  /**
-   * Ticks at once after a change of the nodes, because a node without a speaker needs faster
-   * probes.
-   */
-  private Behavior<Command> onNodes(NodesChanged changed) {
-    update(topology.reports(), changed.nodes(), topology.plan());
-    return onTick();
-  }
-
-  private Behavior<Command> onConnected(Connected connected) {
-    check.connected(connected.accepted(), System.nanoTime());
-    return publish();
-  }
-
-  private Behavior<Command> update(
-      SortedMap<String, SpeakerReport> reports, NodeView nodes, Plan plan) {
-    topology = new Topology(topology.self(), reports, nodes, plan);
-    check.update(topology, System.nanoTime());
-    return publish();
-  }
-
-  /**
-   * Restarts the tick timer if its interval has to change. The timer is periodic because periodic
-   * timers share their wake-ups with those of other actors, which single-shot timers do not.
-   */
-  private void tickEvery(Duration interval) {
-    if (!interval.equals(tickInterval)) {
-      tickInterval = interval;
-      timers.startTimerWithFixedDelay(Timer.TICK, interval);
-    }
-  }
-
-  private Behavior<Command> onTestService(TestService test) {
-    tester.start(topology, test.service(), test.address(), test.replyTo()::tell);
-    if (!timers.isTimerActive(Timer.TEST_TICK)) {
-      timers.startTimerWithFixedDelay(Timer.TEST_TICK, ServiceTester.TICK);
-    }
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onTestTick() {
-    readReplies();
-    if (!tester.tick()) {
-      timers.cancel(Timer.TEST_TICK);
-    }
-    return Behaviors.same();
-  }
-
-  private void readReplies() {
-    for (ProbeWire.Reply reply = replies.poll(); reply != null; reply = replies.poll()) {
-      check.replied(reply);
-      tester.replied(reply);
-    }
-  }
-
-  private Behavior<Command> onTick() {
-    long now = System.nanoTime();
-    readReplies();
-    check.clientsSampled(failingPorts.get());
-    tickEvery(check.tick(now));
-    listener.podsProbed(check.podProbes());
-    listener.problemsFound(check.problems(now));
-    Map<String, ForwardingResult> next = check.results(now);
-    if (!next.equals(results)) {
-      results = next;
-      health.receive(new NodeEvidence.ForwardingChecked(next));
-    }
-    return publish();
-  }
-
-  private Behavior<Command> checkKubeProxy() {
-    context.pipeToSelf(
-        kubeProxyHealth.get(),
-        (answer, failure) -> new KubeProxyChecked(failure == null ? answer : Answers.NONE));
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onKubeProxyChecked(KubeProxyChecked checked) {
-    check.kubeProxyChecked(checked.answers().kubeProxy(), System.nanoTime());
-    check.ciliumChecked(checked.answers().cilium(), Boot::uptime, System.nanoTime());
-    return publish();
-  }
-
-  private Behavior<Command> onTranslationTested(TranslationTested tested) {
-    check.translationTested(tested.translated(), System.nanoTime());
-    return Behaviors.same();
-  }
-
-  private void testTranslation(ProbeTarget service) {
-    context.pipeToSelf(
-        SocketTranslation.test(service),
-        (translated, failure) ->
-            new TranslationTested(failure == null ? translated : Optional.empty()));
-  }
-
-  private Behavior<Command> publish() {
-    check.startTranslationTest(System.nanoTime()).ifPresent(this::testTranslation);
-    List<ProbeTarget> services = check.startConnection(System.nanoTime());
-    if (!services.isEmpty()) {
-      // Treat a local error, such as a lack of sockets, as a success. It confirms no suspicion.
-      context.pipeToSelf(
-          ServiceClient.anyAccepts(services),
-          (accepted, failure) -> new Connected(failure != null || accepted));
-    }
-    Outcome next = new Outcome(check.failure(), check.report(System.nanoTime()));
-    if (!next.equals(outcome)) {
-      outcome = next;
-      log.atInfo()
-          .addKeyValue("result", next.report().result())
-          .addKeyValue("failure", next.failure().map(NodeFailure::describe).orElse("none"))
-          .addKeyValue("kubeProxy", next.report().kubeProxy())
-          .addKeyValue("dataPlane", next.report().dataPlane())
-          .addKeyValue("cilium", next.report().cilium())
-          .addKeyValue("servedElsewhere", next.report().servedElsewhere())
-          .addKeyValue("silentPaths", next.report().silentPaths())
-          .addKeyValue("unanswered", next.report().unanswered())
-          .addKeyValue("failingPorts", next.report().failingPorts())
-          .log("forwarding check changed");
-      listener.outcomeChanged(next);
-    }
-    return Behaviors.same();
+                timers -> {
+                  var core =
+                      new NodeChecksCore(
+                          new ActorInbox<>(context.getSelf(), timers),
+                          node,
+                          new RealNode(kubeProxyHealth, clientAnswers, failingPorts),
+                          wire,
+                          proofTime,
+                          ThreadLocalRandom.current(),
+                          health,
+                          listener);
+                  NodeFeed.of(context.getSystem())
+                      .subscribe(context.messageAdapter(NodeView.class, NodesChanged::new));
+                  return Behaviors.receiveMessage(
+                      message -> {
+                        core.handle(message);
+                        return Behaviors.same();
+                      });
+                }));
   }
 }

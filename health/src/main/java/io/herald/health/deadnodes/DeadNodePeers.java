@@ -14,11 +14,16 @@ import java.util.stream.Collectors;
  * Keeps track of the {@link DeadNodes} actors of the other speakers through Akka's receptionist,
  * and sends messages to them.
  */
-final class DeadNodePeers {
+final class DeadNodePeers implements DeadNodesCore.Peers {
   private static final ServiceKey<DeadNodeCommand> KEY =
       ServiceKey.create(DeadNodeCommand.class, "dead-nodes");
 
+  private final ActorRef<DeadNodeCommand> own;
   private Set<ActorRef<DeadNodeCommand>> actors = Set.of();
+
+  DeadNodePeers(ActorRef<DeadNodeCommand> own) {
+    this.own = own;
+  }
 
   /**
    * Registers this speaker's {@link DeadNodes} actor with Akka's receptionist, and subscribes
@@ -30,26 +35,32 @@ final class DeadNodePeers {
     receptionist.tell(Receptionist.subscribe(KEY, subscriber));
   }
 
-  void update(Receptionist.Listing listing, ActorRef<DeadNodeCommand> own) {
+  void update(Receptionist.Listing listing) {
     actors = new HashSet<>(listing.getServiceInstances(KEY));
     actors.remove(own);
   }
 
-  /** Returns the IP addresses of the other speakers that are reachable in the Akka cluster. */
-  Set<String> hosts() {
+  @Override
+  public Set<String> hosts() {
     return actors.stream()
         .map(actor -> Members.host(actor.path().address()))
         .collect(Collectors.toSet());
   }
 
-  /** Sends a message to the {@link DeadNodes} actors of the speakers at these IP addresses. */
-  void tell(Set<String> hosts, DeadNodeCommand message) {
+  @Override
+  public void tell(Set<String> hosts, DeadNodeCommand message) {
     actors.stream()
         .filter(actor -> hosts.contains(Members.host(actor.path().address())))
         .forEach(actor -> actor.tell(message));
   }
 
-  void tellAll(DeadNodeCommand message) {
+  @Override
+  public void askToExamine(Set<String> hosts, String node, boolean kubelet) {
+    tell(hosts, new DeadNodeCommand.Examine(node, kubelet, own));
+  }
+
+  @Override
+  public void tellAll(DeadNodeCommand message) {
     actors.forEach(actor -> actor.tell(message));
   }
 }

@@ -4,13 +4,11 @@ import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.liveness.KubeletResult;
 import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.LanHostProbes.Result;
-import io.herald.health.neighbor.LanReference;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.IpAddress;
 import io.herald.model.report.SpeakerReport;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -19,8 +17,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,7 +27,7 @@ import java.util.function.Supplier;
  * MAC addresses answers ARP or NDP, which a firewall does not block. TCP is tried first, because
  * switches limit the rate of ARP replies that the node may send.
  */
-class KernelProber {
+public class KernelProber {
   /**
    * The timeout of the quick probe that precedes a vote. It can be short because, if only the
    * speaker has crashed, the node's kernel refuses the connection at once.
@@ -47,41 +43,39 @@ class KernelProber {
    */
   private static final Duration COOLDOWN_PER_NODE = Duration.ofMillis(500);
 
-  /**
-   * Connects to several TCP ports at once, and blocks until one accepts or refuses the connection
-   * or the timeout expires.
-   */
-  interface Tcp {
-    TcpProbe.Result connect(List<InetSocketAddress> ports, Duration timeout) throws IOException;
+  /** The TCP connections and the clock of a prober. No method blocks. */
+  public interface Kernel {
+    /** Connects to several ports at once, until one accepts or refuses or the timeout expires. */
+    CompletionStage<TcpProbe.Result> connect(List<InetSocketAddress> ports, Duration timeout);
+
+    void after(Duration delay, Runnable action);
+
+    long nanoTime();
   }
 
   private final InetSocketAddress local;
-  private final Tcp tcp;
+  private final Kernel kernel;
   private final LanHostProbes lan;
   private final Function<String, CompletionStage<KubeletResult>> kubelets;
   private final Supplier<Collection<SpeakerReport>> reports;
   private final Map<String, Long> cooldownUntil = new ConcurrentHashMap<>();
-  private final Executor executor;
 
   /**
    * Creates a prober.
    *
    * @param local this node's address, with the port on which the speakers communicate
-   * @param executor runs the blocking TCP probes
    */
-  KernelProber(
+  public KernelProber(
       InetSocketAddress local,
-      Tcp tcp,
+      Kernel kernel,
       LanHostProbes lan,
       Function<String, CompletionStage<KubeletResult>> kubelets,
-      Supplier<Collection<SpeakerReport>> reports,
-      Executor executor) {
+      Supplier<Collection<SpeakerReport>> reports) {
     this.reports = reports;
     this.local = local;
-    this.tcp = tcp;
+    this.kernel = kernel;
     this.lan = lan;
     this.kubelets = kubelets;
-    this.executor = executor;
   }
 
   /**
@@ -103,16 +97,14 @@ class KernelProber {
    */
   CompletionStage<Result> probe(SilentNode node) {
     CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);
+    CompletableFuture<Boolean> quickly = byTcp.toCompletableFuture().copy();
+    kernel.after(QUICK_TIMEOUT, () -> quickly.complete(false));
     CompletionStage<Result> byLan =
-        byTcp
-            .toCompletableFuture()
-            .copy()
-            .completeOnTimeout(false, QUICK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-            .thenCompose(
-                alive ->
-                    alive
-                        ? CompletableFuture.completedStage(Result.ANSWERED)
-                        : probeLan(node, TIMEOUT.minus(QUICK_TIMEOUT)));
+        quickly.thenCompose(
+            alive ->
+                alive
+                    ? CompletableFuture.completedStage(Result.ANSWERED)
+                    : probeLan(node, TIMEOUT.minus(QUICK_TIMEOUT)));
     return any(byTcp, byLan.thenApply(Result.ANSWERED::equals))
         .thenCompose(alive -> alive ? CompletableFuture.completedStage(Result.ANSWERED) : byLan);
   }
@@ -128,10 +120,9 @@ class KernelProber {
    */
   CompletionStage<Boolean> otherHostResponds(SilentNode node) {
     List<NeighborPath> paths =
-        LanReference.paths(
+        lan.referencePaths(
             NodeIdentity.of(node.host(), node.links(), reports.get()),
-            IpAddress.of(local.getAddress()),
-            lan.links());
+            IpAddress.of(local.getAddress()));
     return lan.check(paths, TIMEOUT).thenApply(Result.ANSWERED::equals);
   }
 
@@ -141,21 +132,21 @@ class KernelProber {
         List.of(
             new InetSocketAddress(host, local.getPort()),
             new InetSocketAddress(host, TcpProbe.KUBELET_PORT));
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            boolean answers = tcp.connect(ports, timeout) != TcpProbe.Result.NONE;
-            if (answers) {
-              cooldownUntil.remove(node.node());
-            }
-            return answers;
-          } catch (IOException e) {
-            // Report the node as alive if no local socket can be opened. A probe that was never
-            // sent must not help to declare a node dead.
-            return true;
-          }
-        },
-        executor);
+    return kernel
+        .connect(ports, timeout)
+        .handle(
+            (result, failure) -> {
+              if (failure != null) {
+                // Report the node as alive if no local socket can be opened. A probe that was never
+                // sent
+                // must not help to declare a node dead.
+                return true;
+              }
+              if (result != TcpProbe.Result.NONE) {
+                cooldownUntil.remove(node.node());
+              }
+              return result != TcpProbe.Result.NONE;
+            });
   }
 
   /**
@@ -163,7 +154,7 @@ class KernelProber {
    * counts as answering, and is not probed again.
    */
   private CompletionStage<Result> probeLan(SilentNode node, Duration timeout) {
-    long now = System.nanoTime();
+    long now = kernel.nanoTime();
     cooldownUntil.values().removeIf(end -> now - end >= 0);
     if (cooldownUntil.containsKey(node.node())) {
       return CompletableFuture.completedStage(Result.ANSWERED);

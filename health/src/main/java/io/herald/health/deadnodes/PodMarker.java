@@ -60,6 +60,8 @@ final class PodMarker {
 
     CompletionStage<Boolean> kubeletResponds(String node);
 
+    Instant now();
+
     void tellOthers(Withdrawn result);
 
     /**
@@ -197,7 +199,7 @@ final class PodMarker {
   private Withdrawn report(String node, Marks marks, Outcome outcome) {
     Withdrawn result =
         new Withdrawn(
-            node, Instant.now(), self, marks.pods.size(), outcome.skippedPods(), outcome.problem());
+            node, parent.now(), self, marks.pods.size(), outcome.skippedPods(), outcome.problem());
     log.atWarn().addKeyValue("node", node).log("{}", WithdrawnText.of(result));
     marks.endWithdrawal(WithdrawnText.event(result));
     return result;

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * results stay in the kernel until the round is finished, so a busy speaker cannot miss one. Not
  * thread-safe.
  */
-final class SpeakerlessProbeRound {
+public final class SpeakerlessProbeRound {
   /**
    * The number of rounds for which a node is not probed after it has accepted a connection on the
    * speakers' port. Such a node has a speaker that is about to join, and each connection would cost
@@ -26,7 +26,7 @@ final class SpeakerlessProbeRound {
   private final Map<String, PendingProbe> pending = new HashMap<>();
   private final Map<String, Integer> roundsToSkip = new HashMap<>();
 
-  SpeakerlessProbeRound(Function<IpAddress, PendingProbe> prober) {
+  public SpeakerlessProbeRound(Function<IpAddress, PendingProbe> prober) {
     this.prober = prober;
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 final class VerdictExchange {
   private final String self;
   private final Verdicts own;
-  private final DeadNodePeers otherSpeakers;
+  private final DeadNodesCore.Peers otherSpeakers;
   private final Consumer<Set<String>> onDeclaredDead;
   private final SharedVerdicts received = new SharedVerdicts();
   private Set<String> published = Set.of();
@@ -27,7 +27,7 @@ final class VerdictExchange {
   VerdictExchange(
       String self,
       Verdicts own,
-      DeadNodePeers otherSpeakers,
+      DeadNodesCore.Peers otherSpeakers,
       Consumer<Set<String>> onDeclaredDead) {
     this.self = self;
     this.own = own;

@@ -1,7 +1,5 @@
 package io.herald.health.deadnodes;
 
-import akka.actor.typed.ActorRef;
-import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.DeadNodeCommand.Examine;
 import io.herald.actors.protocol.DeadNodeCommand.Examined;
 import io.herald.health.deadnodes.verdict.Facts;
@@ -9,6 +7,7 @@ import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.neighbor.LanHostProbes.Result;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Casts this speaker's vote on whether a silent node is alive, by probing the node. The speaker
@@ -23,14 +22,14 @@ record Voter(String self, KernelProber prober) {
     facts
         .target(request.node())
         .map(target -> request.kubelet() ? probeKubelet(target, facts) : prober.probe(target))
-        .ifPresent(probe -> cast(request.node(), probe, request.replyTo()));
+        .ifPresent(probe -> cast(request.node(), probe, request.replyTo()::tell));
   }
 
   /**
    * Probes the node and casts this speaker's vote, in a vote that this speaker has started itself.
    * A probe that fails with an error counts as an answer from the node, which ends the vote.
    */
-  void vote(SilentNode target, ActorRef<DeadNodeCommand> replyTo) {
+  void vote(SilentNode target, Consumer<Examined> replyTo) {
     cast(target.node(), prober.probe(target).exceptionally(failure -> Result.ANSWERED), replyTo);
   }
 
@@ -42,11 +41,11 @@ record Voter(String self, KernelProber prober) {
             .thenApply(alive -> alive ? Result.ANSWERED : Result.SILENT);
   }
 
-  private void cast(String node, CompletionStage<Result> probe, ActorRef<DeadNodeCommand> replyTo) {
+  private void cast(String node, CompletionStage<Result> probe, Consumer<Examined> replyTo) {
     probe.thenAccept(
         result -> {
           if (result != Result.NOT_PROBED) {
-            replyTo.tell(new Examined(node, self, result == Result.ANSWERED));
+            replyTo.accept(new Examined(node, self, result == Result.ANSWERED));
           }
         });
   }

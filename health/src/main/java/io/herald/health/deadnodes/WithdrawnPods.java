@@ -36,7 +36,7 @@ public final class WithdrawnPods {
     this(System::nanoTime);
   }
 
-  WithdrawnPods(LongSupplier nanoTime) {
+  public WithdrawnPods(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 

@@ -111,7 +111,7 @@ public final class PeerTable {
   /**
    * Returns whether a heartbeat from any peer has arrived within the last two heartbeat intervals.
    */
-  boolean hearsAnyPeer(long now) {
+  public boolean hearsAnyPeer(long now) {
     return now - heardAt < 2 * self.intervalNanos();
   }
 
@@ -193,7 +193,7 @@ public final class PeerTable {
    * Creates a message that is addressed to the process running at {@code peer}. Returns nothing if
    * that process's random ID is unknown, because none of its heartbeats has been accepted yet.
    */
-  Optional<PeerMessage> messageFor(InetSocketAddress peer, byte[] content, long now) {
+  public Optional<PeerMessage> messageFor(InetSocketAddress peer, byte[] content, long now) {
     return Optional.ofNullable(peers.get(peer))
         .map(entry -> entry.state.incarnation())
         .filter(receiver -> receiver != 0)
@@ -206,7 +206,7 @@ public final class PeerTable {
    * and from a peer process that counts as alive. The listener therefore always gets {@link
    * Observation.Alive} before a peer's messages.
    */
-  Decoded received(InetSocketAddress from, PeerMessage message) {
+  public Decoded received(InetSocketAddress from, PeerMessage message) {
     Entry entry = peers.get(from);
     if (entry == null
         || message.receiver() != self.incarnation()

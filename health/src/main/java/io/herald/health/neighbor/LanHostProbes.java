@@ -1,5 +1,6 @@
 package io.herald.health.neighbor;
 
+import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,11 @@ public interface LanHostProbes {
   /** Returns the interfaces of this node from which probes can be sent. */
   default List<Link> links() {
     return List.of();
+  }
+
+  /** Returns the paths to the hosts whose answer shows that this node is not cut off. */
+  default List<NeighborPath> referencePaths(NodeIdentity silent, IpAddress self) {
+    return LanReference.paths(silent, self, links());
   }
 
   /**

@@ -130,11 +130,10 @@ class DeadNodesTest {
     Signs() {
       super(
           new InetSocketAddress("127.0.0.1", 1),
-          (ports, timeout) -> TcpProbe.Result.NONE,
+          new RealKernel((ports, timeout) -> TcpProbe.Result.NONE, Runnable::run),
           LanHostProbes.NONE,
           host -> new CompletableFuture<>(),
-          List::of,
-          Runnable::run);
+          List::of);
     }
 
     @Override
@@ -215,12 +214,12 @@ class DeadNodesTest {
   }
 
   /** The Nodes have the addresses that {@link #start} gives to speakers, in the same order. */
-  private static DeadNodes.NodesListed listed(String... nodes) {
+  private static DeadNodesCore.NodesListed listed(String... nodes) {
     Map<String, NodeList.Entry> entries = new HashMap<>();
     for (int i = 0; i < nodes.length; i++) {
       entries.put(nodes[i], new NodeList.Entry(List.of(address(i + 1)), false));
     }
-    return new DeadNodes.NodesListed(new NodeList(1, entries));
+    return new DeadNodesCore.NodesListed(new NodeList(1, entries));
   }
 
   private static IpAddress address(int number) {

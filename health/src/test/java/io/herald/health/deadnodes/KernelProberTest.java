@@ -49,7 +49,7 @@ class KernelProberTest {
     return new SpeakerReport("n" + number, new MemberId(host + ":7946#1"), List.of(link), false);
   }
 
-  private final class FakeNetwork implements KernelProber.Tcp, LanHostProbes {
+  private final class FakeNetwork implements RealKernel.Tcp, LanHostProbes {
     @Override
     public TcpProbe.Result connect(List<InetSocketAddress> ports, Duration timeout)
         throws IOException {
@@ -77,11 +77,10 @@ class KernelProberTest {
   private KernelProber signs(Executor executor) {
     return new KernelProber(
         new InetSocketAddress("192.0.2.1", 7946),
-        new FakeNetwork(),
+        new RealKernel(new FakeNetwork(), executor),
         new FakeNetwork(),
         host -> new CompletableFuture<>(),
-        () -> NODES,
-        executor);
+        () -> NODES);
   }
 
   private static <T> T result(CompletionStage<T> probe) {

@@ -14,6 +14,7 @@ import static com.tngtech.archunit.library.GeneralCodingRules.NO_CLASSES_SHOULD_
 import static com.tngtech.archunit.library.GeneralCodingRules.NO_CLASSES_SHOULD_USE_JAVA_UTIL_LOGGING;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -25,6 +26,7 @@ import java.io.Serializable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
+import java.util.Set;
 
 /**
  * Decision logic uses no actors, clocks, threads or I/O, and network messages are serialized
@@ -63,6 +65,17 @@ final class PurityRules {
           .and(not(assignableTo(InetAddress.class)))
           .and(not(assignableTo(UnknownHostException.class)))
           .as("open connections");
+
+  /** Matches method references such as {@code System::nanoTime} as well as calls. */
+  private static final DescribedPredicate<JavaAccess<?>> READS_THE_CLOCK =
+      DescribedPredicate.describe(
+          "reads the clock",
+          access ->
+              Set.of(
+                      "java.lang.System.nanoTime()",
+                      "java.lang.System.currentTimeMillis()",
+                      "java.time.Instant.now()")
+                  .contains(access.getTarget().getFullName()));
 
   @ArchTest
   static final ArchRule decisions_knowNoActorsNorIo =
@@ -175,6 +188,16 @@ final class PurityRules {
           .callMethod(System.class, "currentTimeMillis")
           .orShould()
           .callMethod(Instant.class, "now");
+
+  /** The simulation runs the cores of the actors, and what they use, in virtual time. */
+  @ArchTest
+  static final ArchRule cores_readNoClock =
+      noClasses()
+          .that()
+          .haveNameMatching(
+              "io\\.herald\\..*\\.(\\w+Core|HealthTracker|LanCheck|KernelProber|PodMarker|SpeakerlessRounds|VerdictExchange|Voter)(\\$.*)?")
+          .should()
+          .accessTargetWhere(READS_THE_CLOCK);
 
   /** Only commands write to a terminal. Other code logs. */
   @ArchTest
