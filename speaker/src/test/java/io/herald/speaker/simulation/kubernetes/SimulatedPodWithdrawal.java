@@ -2,7 +2,6 @@ package io.herald.speaker.simulation.kubernetes;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
-import io.herald.bgp.Session;
 import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.endpoints.EndpointSurvey;
 import io.herald.model.api.Event;
