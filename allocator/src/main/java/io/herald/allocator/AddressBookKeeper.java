@@ -1,13 +1,12 @@
 package io.herald.allocator;
 
+import io.herald.actors.inbox.Inbox;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.allocator.allocation.ClaimBook;
 import io.herald.allocator.report.Moves;
 import io.herald.model.api.AddressBook;
 import io.herald.model.api.KubernetesApi;
-import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Connects the claims and the moves to the stored {@link AddressBook}. The allocator reads the book
@@ -19,14 +18,15 @@ final class AddressBookKeeper {
   record Read(Optional<AddressBook> book) implements AllocatorCommand {}
 
   private final KubernetesApi api;
-  private final Consumer<Read> allocator;
+  private final Inbox<AllocatorCommand> allocator;
   private final ClaimBook claims;
   private final Moves moves;
   private boolean reading;
   private boolean answered;
   private Optional<AddressBook> stored = Optional.empty();
 
-  AddressBookKeeper(KubernetesApi api, Consumer<Read> allocator, ClaimBook claims, Moves moves) {
+  AddressBookKeeper(
+      KubernetesApi api, Inbox<AllocatorCommand> allocator, ClaimBook claims, Moves moves) {
     this.api = api;
     this.allocator = allocator;
     this.claims = claims;
@@ -40,7 +40,7 @@ final class AddressBookKeeper {
       api.readAddressBook()
           .whenComplete(
               (book, failure) ->
-                  allocator.accept(new Read(failure == null ? book : Optional.empty())));
+                  allocator.post(new Read(failure == null ? book : Optional.empty())));
     }
   }
 
@@ -50,7 +50,7 @@ final class AddressBookKeeper {
     stored = read.book();
     stored.ifPresent(
         book -> {
-          claims.adopt(book.claims(), Instant.now());
+          claims.adopt(book.claims(), allocator.now());
           moves.adopt(book.moves());
         });
   }

@@ -6,48 +6,48 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.typed.Cluster;
+import io.herald.actors.inbox.ActorInbox;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.protocol.AllocatorCommand;
-import io.herald.actors.protocol.AllocatorCommand.AddressProbed;
-import io.herald.actors.protocol.AllocatorCommand.Announced;
-import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.ProbeRequest;
 import io.herald.actors.replication.ConfigurationReplica;
 import io.herald.actors.replication.PlanReplica;
+import io.herald.actors.replication.ReplicaWriter;
 import io.herald.actors.replication.SingleValue;
 import io.herald.actors.replication.ValuePublisher;
-import io.herald.allocator.explain.LastDecision;
+import io.herald.allocator.AllocatorCore.NodeHealthChanged;
+import io.herald.allocator.AllocatorCore.NodeRulesPlanned;
+import io.herald.allocator.AllocatorCore.PlanReceived;
+import io.herald.allocator.AllocatorCore.PlanSizeMeasured;
+import io.herald.allocator.AllocatorCore.PoolsReported;
+import io.herald.allocator.AllocatorCore.RoutingChanged;
+import io.herald.allocator.AllocatorCore.SpeakersChanged;
 import io.herald.allocator.observation.Quarantine;
 import io.herald.allocator.observation.SpeakerWatch;
-import io.herald.allocator.report.MissingConfiguration;
-import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.routing.RoutingActor;
 import io.herald.dynamicpools.PoolReplicas;
-import io.herald.dynamicpools.tracking.PoolReport;
-import io.herald.dynamicpools.tracking.PoolTracker;
+import io.herald.dynamicpools.tracking.PoolDemand;
+import io.herald.model.api.ConfigurationMemory;
 import io.herald.model.api.KubernetesApi;
-import io.herald.model.api.StatusResult;
-import io.herald.model.api.StatusUpdate;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
-import io.herald.model.snapshot.ClusterSnapshot;
-import io.herald.placement.history.LocalTraffic;
+import io.herald.model.report.SpeakerReport;
 import io.herald.placement.incremental.PassCheck;
-import java.time.Duration;
-import java.time.Instant;
+import io.herald.runtime.threads.CpuThrottle;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The allocator: the one actor in the cluster that assigns addresses to Services and writes the
- * plan. Most messages only update its inputs and request an <em>allocation pass</em>, which decides
- * again for the Services that have changed. <b>{@link PassRunner} runs the passes.</b>
- *
- * <p><b>States.</b> The actor handles the same messages in every {@link AllocatorState}.
+ * plan. <b>{@link AllocatorCore} has its logic.</b> This class connects that to the child actors,
+ * the replicated data and the receptionist.
  *
  * <p><b>What makes it a singleton.</b> Every speaker runs an {@link Elector}. On the oldest live
  * speaker, the elector starts an {@link AllocatorSupervisor}, which contends for a Kubernetes Lease
@@ -68,47 +68,10 @@ import java.util.Optional;
  * Services wait. During a partition two actors may plan in this way; when they meet, one stops, and
  * the other continues from the newer plan.
  */
-final class AllocatorActor {
-
-  /** Sent by the supervisor when the Lease may have been acquired, renewed or lost. */
-  enum CheckLease implements AllocatorCommand {
-    NOW
-  }
-
-  /**
-   * Delivers the replicated plan to the allocator. The first message has the plan that existed when
-   * the actor started, and later ones have the newer plans of other allocators.
-   */
-  private record PlanReceived(Plan plan) implements AllocatorCommand {}
-
-  private record SpeakersChanged(SpeakerWatch.Speakers speakers) implements AllocatorCommand {}
-
-  private record NodeHealthChanged(NodeView view) implements AllocatorCommand {}
-
-  private record RoutingChanged(RoutingActor.State state) implements AllocatorCommand {}
-
-  /** What the speakers report about DHCP leases and IPv6 prefixes, for the dynamic pools. */
-  private record PoolsReported(Map<String, PoolReport> reports) implements AllocatorCommand {}
-
-  /** A timer message to ask a node's kube-proxy again whether it sends traffic to a new pod. */
-  private record CheckProxy(LocalTraffic.ProxyCheck check) implements AllocatorCommand {}
-
-  private record ProxyChecked(LocalTraffic.ProxyCheck check, boolean serves)
-      implements AllocatorCommand {}
+final class AllocatorActor implements AllocatorEnvironment {
 
   /** The receptionist's list of the speakers that can probe an address with ARP or NDP. */
   private record ProbersListed(Receptionist.Listing listing) implements AllocatorCommand {}
-
-  private record StatusWritten(StatusUpdate update, StatusResult result)
-      implements AllocatorCommand {}
-
-  private record NodeRulesPlanned(NodeRulesPublisher.Report report) implements AllocatorCommand {}
-
-  /** The size of the plan's largest message, as a fraction of the size that Akka can send. */
-  private record PlanSizeMeasured(double share) implements AllocatorCommand {}
-
-  // The messages from other speakers (Announced, Conflict and AddressProbed) are declared in
-  // AllocatorCommand. The watch of the API server and the timers declare their own.
 
   /**
    * Creates the allocator actor.
@@ -120,67 +83,43 @@ final class AllocatorActor {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new AllocatorActor(context, timers, settings, api, ports).start()));
+                timers -> {
+                  var actor = new AllocatorActor(context, settings, api);
+                  var inbox = new ActorInbox<>(context.getSelf(), timers);
+                  NodeView view = NodeFeed.of(context.getSystem()).current();
+                  return actor.start(
+                      new AllocatorCore(inbox, actor, settings, api, ports, view), ports.health());
+                }));
   }
 
-  /** The interval for polling a kube-proxy that does not send traffic to a new pod yet. */
-  private static final Duration PROXY_POLL_INTERVAL = Duration.ofMillis(100);
-
   private final ActorContext<AllocatorCommand> context;
-  private final TimerScheduler<AllocatorCommand> timers;
-  private final AllocatorSettings settings;
-  private final KubernetesApi api;
-  private final AllocatorPorts ports;
-
-  private final SnapshotWatch watch;
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
-  private final AllocatorInputs inputs;
-  private final ReportedClaims claims;
-  private final Quarantine quarantine;
+  private final ActorRef<RoutingActor.Command> routing;
+  private final ActorRef<NodeRulesCore.Command> nodeRules;
+  private final ActorRef<ValuePublisher.Command<Plan>> planPublisher;
+  private final ActorRef<ReplicaWriter.Command<PoolDemand>> poolDemand;
+  private final ConfigurationReplica lastValidConfiguration;
+  private final SingleValue.Writer<NodeList> nodeList;
   private final QuarantineProbes probes;
-  private final PoolTracker dynamicPools = new PoolTracker();
-
-  private final WriteBacklog backlog = new WriteBacklog();
-  private final PassSchedule schedule;
-  private final PassRunner passes;
-  private final ServiceReconciler reconciler;
-
-  private final AllocatorReporter reporter;
-  private final AddressBookKeeper addressBook;
-  private final StatusPublisher status;
-  private final LeaseListing leaseListing;
 
   private AllocatorActor(
-      ActorContext<AllocatorCommand> context,
-      TimerScheduler<AllocatorCommand> timers,
-      AllocatorSettings settings,
-      KubernetesApi api,
-      AllocatorPorts ports) {
+      ActorContext<AllocatorCommand> context, AllocatorSettings settings, KubernetesApi api) {
     this.context = context;
-    this.timers = timers;
-    this.settings = settings;
-    this.api = api;
-    this.ports = ports;
     ActorSystem<?> system = context.getSystem();
     ActorRef<AllocatorCommand> self = context.getSelf();
-    Cluster cluster = Cluster.get(system);
 
-    var nodeList = new SingleValue.Writer<>(system, SingleValue.NODE_LIST);
-    var poolDemand = spawn(PoolReplicas.demandWriter(), "pool-demand");
+    nodeList = new SingleValue.Writer<>(system, SingleValue.NODE_LIST);
+    poolDemand = spawn(PoolReplicas.demandWriter(), "pool-demand");
     var onSpeakers = context.messageAdapter(SpeakerWatch.Speakers.class, SpeakersChanged::new);
     speakerWatch = spawn(SpeakerWatch.create(onSpeakers), "speakers");
-    inputs = new AllocatorInputs(cluster, NodeFeed.of(system).current());
-    PassCheck check = PassSchedule.loggingCheck();
-    schedule = new PassSchedule(self, timers, backlog, check);
-
     var onRouting = context.messageAdapter(RoutingActor.State.class, RoutingChanged::new);
-    ActorRef<RoutingActor.Command> routing = spawn(RoutingActor.create(api, onRouting), "routing");
-    var nodeRules =
+    routing = spawn(RoutingActor.create(api, onRouting), "routing");
+    nodeRules =
         spawn(
             NodeRulesPublisher.create(
                 api.lease()::term, settings, report -> self.tell(new NodeRulesPlanned(report))),
             "spreading");
-    var planPublisher =
+    planPublisher =
         spawn(
             PlanReplica.publisher(
                 plan -> self.tell(new PlanReceived(plan)),
@@ -188,209 +127,27 @@ final class AllocatorActor {
             "plan");
     spawn(PoolReplicas.REPORTS.follow(all -> self.tell(new PoolsReported(all))), "pool-reports");
 
-    quarantine = new Quarantine(System::nanoTime, settings.quarantine());
-    claims = new ReportedClaims(api::publish);
-    reconciler =
-        new ServiceReconciler(
-            settings,
-            this::writeStatus,
-            api::publish,
-            routing::tell,
-            plan -> planPublisher.tell(new ValuePublisher.Publish<>(plan)),
-            claims,
-            check);
-    addressBook =
-        new AddressBookKeeper(api, self::tell, reconciler.claimBook(), reconciler.moves());
-    var lastDecision = new LastDecision();
-    reporter = new AllocatorReporter(settings, api, inputs, lastDecision);
-    probes = new QuarantineProbes(quarantine, cluster.selfMember().address(), self);
-    var lastValidConfiguration = new ConfigurationReplica(system);
-    watch = new SnapshotWatch(api, self, lastValidConfiguration);
-    leaseListing = new LeaseListing(system.receptionist(), self);
-
-    var parts =
-        new AllocatorParts(
-            settings,
-            api,
-            ports,
-            watch,
-            inputs,
-            quarantine,
-            dynamicPools,
-            schedule,
-            check,
-            reconciler,
-            addressBook,
-            reporter,
-            lastDecision);
-    status = new StatusPublisher(parts);
-    passes =
-        new PassRunner(
-            parts,
-            status,
-            new AllocatorReplicas(poolDemand, lastValidConfiguration, nodeList),
-            nodeRules);
+    probes = new QuarantineProbes(Cluster.get(system).selfMember().address(), self);
+    lastValidConfiguration = new ConfigurationReplica(system);
   }
 
-  private Behavior<AllocatorCommand> start() {
+  private Behavior<AllocatorCommand> start(AllocatorCore core, AllocatorHealth health) {
     NodeFeed.of(context.getSystem())
         .subscribe(context.messageAdapter(NodeView.class, NodeHealthChanged::new));
-    updateLeaseListing();
-    addressBook.read();
+    core.start();
     tellReceptionist(Receptionist.register(AllocatorRelay.ACTING, context.getSelf()));
     tellReceptionist(
         Receptionist.subscribe(ProbeRequest.PROBERS, context.spawn(relayProbers(), "probers")));
-    passes.publishStatus();
-    return receive();
-  }
-
-  private Behavior<AllocatorCommand> receive() {
     return Behaviors.receive(AllocatorCommand.class)
-        .onMessageEquals(CheckLease.NOW, this::onCheckLease)
-        .onMessage(SnapshotWatch.Changed.class, this::onClusterChanged)
-        .onMessage(SnapshotWatch.Reachable.class, this::onApiReachable)
-        .onMessage(AddressBookKeeper.Read.class, this::onAddressBookRead)
-        .onMessage(PlanReceived.class, this::onPlanReceived)
-        .onMessage(SpeakersChanged.class, this::onSpeakersChanged)
-        .onMessage(NodeHealthChanged.class, this::onNodeHealthChanged)
-        .onMessage(RoutingChanged.class, this::onRoutingChanged)
-        .onMessage(PoolsReported.class, this::onPoolsReported)
-        .onMessage(CheckProxy.class, this::onCheckProxy)
-        .onMessage(ProxyChecked.class, this::onProxyChecked)
-        .onMessage(Announced.class, this::onAnnounced)
-        .onMessage(Conflict.class, this::onConflict)
         .onMessage(ProbersListed.class, this::onProbersListed)
-        .onMessage(AddressProbed.class, this::onAddressProbed)
-        .onMessage(StatusWritten.class, this::onStatusWritten)
-        .onMessage(NodeRulesPlanned.class, this::onNodeRulesPlanned)
-        .onMessage(PlanSizeMeasured.class, this::onPlanSizeMeasured)
-        .onMessage(PassSchedule.Due.class, this::onDue)
-        .onMessageEquals(AllocatorSupervisor.Heartbeat.REQUESTED, this::onHeartbeat)
-        .onSignalEquals(PostStop.instance(), this::onPostStop)
+        .onMessageEquals(AllocatorSupervisor.Heartbeat.REQUESTED, () -> run(health::heartbeat))
+        .onAnyMessage(message -> run(() -> core.handle(message)))
+        .onSignalEquals(PostStop.instance(), () -> run(core::stop))
         .build();
   }
 
-  private Behavior<AllocatorCommand> onCheckLease() {
-    watch.restartIfAcquired();
-    addressBook.read();
-    updateLeaseListing();
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onClusterChanged(SnapshotWatch.Changed changed) {
-    Optional<ClusterSnapshot> snapshot = watch.take(changed);
-    if (snapshot.isPresent()) {
-      inputs.updateSnapshot(snapshot.get()).forEach(this::checkProxy);
-      reporter.reportProblems();
-      schedule.request();
-    }
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onApiReachable(SnapshotWatch.Reachable changed) {
-    if (watch.isCurrent(changed)) {
-      if (inputs.updateApiReachable(changed.reachable())) {
-        passes.publishStatus();
-      }
-      schedule.request();
-    }
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onAddressBookRead(AddressBookKeeper.Read read) {
-    addressBook.onRead(read);
-    schedule.request();
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onPlanReceived(PlanReceived received) {
-    passes.continueFrom(received.plan());
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onSpeakersChanged(SpeakersChanged changed) {
-    inputs.updateSpeakers(changed.speakers());
-    claims.retainNodes(inputs.speakers().keySet());
-    reporter.reportSpeakers();
-    schedule.request();
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onNodeHealthChanged(NodeHealthChanged changed) {
-    switch (inputs.updateNodes(changed.view())) {
-      case IMMEDIATE_PASS -> passes.runPass();
-      case THROTTLED_PASS -> schedule.request();
-      case NO_PASS -> {}
-    }
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onRoutingChanged(RoutingChanged changed) {
-    if (inputs.updateRouting(changed.state())) {
-      schedule.request();
-    }
-    reporter.reportProblems();
-    passes.updateStatusResources();
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onPoolsReported(PoolsReported changed) {
-    inputs.updatePoolReports(changed.reports());
-    schedule.request();
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onCheckProxy(CheckProxy due) {
-    checkProxy(due.check());
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onProxyChecked(ProxyChecked answer) {
-    if (inputs.recordProxyAnswer(answer.check(), answer.serves())) {
-      schedule.request();
-    } else {
-      timers.startSingleTimer(answer.check(), new CheckProxy(answer.check()), PROXY_POLL_INTERVAL);
-    }
-    return Behaviors.same();
-  }
-
-  /**
-   * Records a node's report that it announces addresses. If the node has taken an address over and
-   * the plan does not show that yet, this requests an allocation pass to update the plan.
-   */
-  private Behavior<AllocatorCommand> onAnnounced(Announced announced) {
-    if (passes.hasReadClusterAndPlan()) {
-      for (Claim claim : announced.claims()) {
-        claims.onAnnounced(claim, passes.plan(), inputs.snapshot().orElseThrow());
-      }
-      if (announced.claims().stream().anyMatch(Claim::provisional)) {
-        schedule.requestLater();
-      }
-    }
-    return Behaviors.same();
-  }
-
-  /**
-   * Reports that another host uses a Service's address, and quarantines the address if Herald has
-   * not announced it yet. An address that is announced already stays with its Service.
-   */
-  private Behavior<AllocatorCommand> onConflict(Conflict conflict) {
-    // Ignore the conflict if the other host is one of Herald's nodes. A speaker that has just
-    // joined may not know that node's MAC address yet.
-    if (!conflict.announced() && inputs.isSpeaker(conflict.mac())) {
-      return Behaviors.same();
-    }
-    if (passes.hasReadClusterAndPlan()) {
-      claims.onConflict(conflict, passes.plan(), inputs.snapshot().orElseThrow());
-    }
-    // Quarantine an announced address too if its DHCP lease has expired, because the DHCP server
-    // may have given it to the other host.
-    if (!conflict.announced()
-        || (dynamicPools.isExpired(conflict.address(), Instant.now())
-            && !inputs.isSpeaker(conflict.mac()))) {
-      quarantine.add(conflict);
-      schedule.request();
-    }
+  private static Behavior<AllocatorCommand> run(Runnable action) {
+    action.run();
     return Behaviors.same();
   }
 
@@ -399,98 +156,82 @@ final class AllocatorActor {
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onAddressProbed(AddressProbed result) {
-    if (quarantine.recordProbe(result)) {
-      schedule.request();
-    }
-    return Behaviors.same();
+  @Override
+  public boolean isFounder() {
+    return Cluster.get(context.getSystem()).selfMember().upNumber() == 1;
   }
 
-  private Behavior<AllocatorCommand> onStatusWritten(StatusWritten written) {
-    backlog.finishWrite();
-    if (reconciler.onWriteResult(written.update(), written.result(), System.nanoTime())) {
-      schedule.request();
-    }
-    return Behaviors.same();
+  @Override
+  public void listAsHolder(boolean holdsLease) {
+    ActorRef<AllocatorCommand> self = context.getSelf();
+    tellReceptionist(
+        holdsLease
+            ? Receptionist.deregister(AllocatorRelay.WITHOUT_LEASE, self)
+            : Receptionist.register(AllocatorRelay.WITHOUT_LEASE, self));
   }
 
-  private Behavior<AllocatorCommand> onNodeRulesPlanned(NodeRulesPlanned planned) {
-    if (reconciler.recordNodeRules(planned.report())) {
-      schedule.request();
-    }
-    return Behaviors.same();
+  @Override
+  public void publishPlan(Plan plan) {
+    planPublisher.tell(new ValuePublisher.Publish<>(plan));
   }
 
-  private Behavior<AllocatorCommand> onPlanSizeMeasured(PlanSizeMeasured measured) {
-    status.recordPlanSize(measured.share());
-    return Behaviors.same();
+  @Override
+  public void publishRoutes(RoutingActor.Decided routes) {
+    routing.tell(routes);
   }
 
-  private Behavior<AllocatorCommand> onDue(PassSchedule.Due due) {
-    switch (due) {
-      case REQUESTED_PASS -> schedule.runRequested(passes::runPass);
-      case PERIODIC_PASS -> schedule.runPeriodic(this::runPeriodicPass);
-      case FIRST_PLACEMENT -> passes.runFirstPlacement();
-      case DELAYED_REQUEST -> schedule.request();
-      case PROBES -> {
-        passes.scheduleProbes();
-        probes.send(passes.awaitedAddresses(), inputs.speakers());
-      }
-      case REPORT -> passes.updateStatusResources();
-    }
-    return Behaviors.same();
+  @Override
+  public void planNodeRules(NodeRulesCore.Update update) {
+    nodeRules.tell(update);
   }
 
-  private Behavior<AllocatorCommand> onHeartbeat() {
-    ports.health().heartbeat();
-    return Behaviors.same();
+  @Override
+  public void pausePoolDemand() {
+    poolDemand.tell(new ReplicaWriter.Pause<>());
   }
 
-  private Behavior<AllocatorCommand> onPostStop() {
-    watch.stop();
-    return Behaviors.same();
+  @Override
+  public void publishPoolDemand(PoolDemand demand) {
+    poolDemand.tell(
+        new ReplicaWriter.Write<>(
+            demand.equals(PoolDemand.NONE) ? Optional.empty() : Optional.of(demand)));
   }
 
-  /**
-   * Runs the allocation pass that is due once per {@code PassSchedule.RESYNC_INTERVAL}, and the
-   * work that needs no faster reaction.
-   */
-  private void runPeriodicPass() {
-    Optional<ClusterSnapshot> snapshot = inputs.snapshot();
-    snapshot.ifPresent(read -> speakerWatch.tell(new SpeakerWatch.Nodes(read.nodes().keySet())));
-    addressBook.read();
-    passes.runPass();
-    if (watch.mayAllocate() && snapshot.isPresent()) {
-      // Report a missing configuration on the Services only in a periodic pass, because users often
-      // apply a Service and the configuration together, and the Service may arrive first.
-      reporter.reportServices(snapshot.get());
-      if (!inputs.isConfigured() && passes.hasNoPlanYet()) {
-        MissingConfiguration.unannouncedWrites(snapshot.get(), settings::manages)
-            .forEach(this::writeStatus);
-      }
-    }
+  @Override
+  public void publishConfigurationAndNodes(long term, NodeList nodes) {
+    lastValidConfiguration.publish(term);
+    nodeList.publish(term, nodes);
   }
 
-  private void updateLeaseListing() {
-    if (leaseListing.update(api.lease().isHeld())) {
-      schedule.request();
-    }
+  @Override
+  public ConfigurationMemory lastValidConfiguration() {
+    return lastValidConfiguration;
   }
 
-  private void writeStatus(StatusUpdate update) {
-    backlog.beginWrite();
-    context.pipeToSelf(
-        api.writeStatus(update),
-        (result, failure) ->
-            new StatusWritten(
-                update,
-                result == null ? new StatusResult.Failed(String.valueOf(failure)) : result));
+  @Override
+  public void retainSpeakers(Set<String> nodes) {
+    speakerWatch.tell(new SpeakerWatch.Nodes(nodes));
   }
 
-  private void checkProxy(LocalTraffic.ProxyCheck check) {
-    context.pipeToSelf(
-        ports.proxies().servesAll(check),
-        (serves, failure) -> new ProxyChecked(check, Boolean.TRUE.equals(serves)));
+  @Override
+  public void probe(
+      Quarantine quarantine, Set<IpAddress> awaited, Map<String, SpeakerReport> speakers) {
+    probes.send(quarantine, awaited, speakers);
+  }
+
+  @Override
+  public long cpuTime() {
+    return CpuThrottle.cpuTime();
+  }
+
+  @Override
+  public Random random() {
+    return ThreadLocalRandom.current();
+  }
+
+  @Override
+  public PassCheck newCheck() {
+    return PassSchedule.loggingCheck();
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.herald.allocator;
 
-import akka.cluster.typed.Cluster;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.routing.RoutingActor;
 import io.herald.dynamicpools.tracking.PoolReport;
@@ -19,11 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest information that the {@link AllocatorActor} has received about the Kubernetes objects,
+ * The latest information that the {@link AllocatorCore} has received about the Kubernetes objects,
  * the speakers, the nodes' health and the BGP routers. Each allocation pass starts from it. Not
  * thread-safe.
  */
@@ -42,7 +42,7 @@ final class AllocatorInputs {
     IMMEDIATE_PASS
   }
 
-  private final Cluster cluster;
+  private final LongSupplier nanoTime;
   private final LocalTraffic localTraffic = new LocalTraffic();
   private final BriefSilences briefSilences = new BriefSilences();
   private final ObservedNodes observedNodes = new ObservedNodes();
@@ -54,8 +54,8 @@ final class AllocatorInputs {
   private Map<String, PoolReport> poolReports = Map.of();
   private boolean apiReachable;
 
-  AllocatorInputs(Cluster cluster, NodeView view) {
-    this.cluster = cluster;
+  AllocatorInputs(LongSupplier nanoTime, NodeView view) {
+    this.nanoTime = nanoTime;
     this.view = view;
   }
 
@@ -66,7 +66,7 @@ final class AllocatorInputs {
    */
   Collection<LocalTraffic.ProxyCheck> updateSnapshot(ClusterSnapshot next) {
     snapshot = Optional.of(next);
-    return localTraffic.update(next, speakers, System.nanoTime());
+    return localTraffic.update(next, speakers, nanoTime.getAsLong());
   }
 
   /** Records whether the API server answers, and returns whether that has changed. */
@@ -87,7 +87,7 @@ final class AllocatorInputs {
    * Returns false if the kube-proxy has to be asked again.
    */
   boolean recordProxyAnswer(LocalTraffic.ProxyCheck check, boolean serves) {
-    return localTraffic.recordAnswer(check, serves, System.nanoTime());
+    return localTraffic.recordAnswer(check, serves, nanoTime.getAsLong());
   }
 
   void updateSpeakers(SpeakerWatch.Speakers next) {
@@ -129,7 +129,7 @@ final class AllocatorInputs {
    * @param self the name of this node
    */
   ClusterSnapshot addObservations(ClusterSnapshot read, Plan plan, String self) {
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     // ObservedNodes comes first, because it would take the other two's edits for changes that a
     // proxy can miss.
     ClusterSnapshot observed =
@@ -196,11 +196,6 @@ final class AllocatorInputs {
         missingSpeakers(),
         live.missingOnLiveNodes(view),
         view.silentNodes());
-  }
-
-  /** Returns whether this speaker was the first member of its Akka cluster. */
-  boolean isFounder() {
-    return cluster.selfMember().upNumber() == 1;
   }
 
   boolean haveAllReported() {

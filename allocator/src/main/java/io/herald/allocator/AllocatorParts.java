@@ -7,8 +7,7 @@ import io.herald.model.api.KubernetesApi;
 import io.herald.placement.incremental.PassCheck;
 
 /**
- * The collaborators that {@link AllocatorActor} creates, and shares with the classes that it
- * drives.
+ * The collaborators that {@link AllocatorCore} creates, and shares with the classes that it drives.
  */
 record AllocatorParts(
     AllocatorSettings settings,

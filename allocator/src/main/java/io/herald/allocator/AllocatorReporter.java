@@ -13,6 +13,7 @@ import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ClusterSnapshot;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -30,17 +31,20 @@ final class AllocatorReporter {
   private final ProblemReports problems;
   private final MissingConfiguration unconfigured;
   private final ProblemEvents events;
+  private final LongSupplier nanoTime;
 
   AllocatorReporter(
       AllocatorSettings settings,
       KubernetesApi api,
       AllocatorInputs inputs,
-      LastDecision decision) {
+      LastDecision decision,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.settings = settings;
     this.api = api;
     this.inputs = inputs;
     this.decision = decision;
-    resources = new StatusReports(api::report, System.nanoTime());
+    resources = new StatusReports(api::report, nanoTime.getAsLong());
     nodes = new NodeReports(api::publish);
     problems = new ProblemReports(api::publish, settings.node());
     unconfigured = new MissingConfiguration(api::publish, settings.node());
@@ -76,7 +80,7 @@ final class AllocatorReporter {
   /** Publishes events on the Services that lack a configuration or have a lasting problem. */
   void reportServices(ClusterSnapshot snapshot) {
     unconfigured.update(snapshot, settings::manages);
-    decision.pass().ifPresent(pass -> events.update(pass, System.nanoTime()));
+    decision.pass().ifPresent(pass -> events.update(pass, nanoTime.getAsLong()));
   }
 
   /**
@@ -85,7 +89,7 @@ final class AllocatorReporter {
    * @return whether the rate limit has held the update back, so that the caller must try again
    */
   boolean reportPlan(Plan plan, List<PoolUsage> pools) {
-    return resources.update(plan, inputs.routing(), pools, System.nanoTime());
+    return resources.update(plan, inputs.routing(), pools, nanoTime.getAsLong());
   }
 
   private List<ConfigurationProblem> allProblems(ClusterSnapshot snapshot) {

@@ -201,7 +201,7 @@ final class AllocatorSupervisor {
     if (plans && child == null) {
       startChild();
     } else if (plans) {
-      child.tell(AllocatorActor.CheckLease.NOW);
+      child.tell(AllocatorCore.CheckLease.NOW);
     } else if (child != null) {
       stopChild(
           hasCompetitor

@@ -1,6 +1,6 @@
 package io.herald.allocator;
 
-import akka.actor.typed.ActorRef;
+import io.herald.actors.inbox.Inbox;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.explain.LastDecision;
@@ -9,6 +9,7 @@ import io.herald.dynamicpools.tracking.PoolFacts;
 import io.herald.dynamicpools.tracking.PoolTracker;
 import io.herald.model.api.KubernetesApi;
 import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeList;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -19,18 +20,16 @@ import io.herald.placement.plan.PlacementStart;
 import io.herald.placement.plan.Planner;
 import io.herald.placement.routes.RoutingResult;
 import io.herald.placement.spread.SpreadInput;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the allocation passes of an {@link AllocatorActor}, and keeps their latest results.
- * <b>{@link #runPass} lists the steps of a pass.</b> The {@link AllocatorState} decides how much a
- * pass does. Only the actor's thread may use an instance.
+ * Runs the allocation passes of an {@link AllocatorCore}, and keeps their latest results. <b>{@link
+ * #runPass} lists the steps of a pass.</b> The {@link AllocatorState} decides how much a pass does.
+ * Only the actor's thread may use an instance.
  */
 final class PassRunner {
   private static final Logger log = LoggerFactory.getLogger(PassRunner.class);
@@ -49,8 +48,8 @@ final class PassRunner {
   private final AllocatorReporter reporter;
   private final LastDecision lastDecision;
   private final StatusPublisher status;
-  private final AllocatorReplicas replicas;
-  private final ActorRef<NodeRulesPublisher.Command> nodeRules;
+  private final Inbox<?> clock;
+  private final AllocatorEnvironment environment;
   private final PlacementStart placementStart = new PlacementStart();
 
   /** The planner, which is empty until the plan of the previous allocator has been read. */
@@ -61,8 +60,8 @@ final class PassRunner {
   PassRunner(
       AllocatorParts parts,
       StatusPublisher status,
-      AllocatorReplicas replicas,
-      ActorRef<NodeRulesPublisher.Command> nodeRules) {
+      Inbox<?> clock,
+      AllocatorEnvironment environment) {
     settings = parts.settings();
     api = parts.api();
     ports = parts.ports();
@@ -77,8 +76,8 @@ final class PassRunner {
     reporter = parts.reporter();
     lastDecision = parts.lastDecision();
     this.status = status;
-    this.replicas = replicas;
-    this.nodeRules = nodeRules;
+    this.clock = clock;
+    this.environment = environment;
   }
 
   /**
@@ -100,11 +99,7 @@ final class PassRunner {
     planner =
         Optional.of(
             new Planner(
-                plan,
-                inputs.isFounder(),
-                settings.placement(),
-                ThreadLocalRandom.current(),
-                check));
+                plan, environment.isFounder(), settings.placement(), environment.random(), check));
     schedule.request();
   }
 
@@ -131,7 +126,7 @@ final class PassRunner {
   void runPass() {
     boolean holdsLease = watch.mayAllocate() && addressBook.isAnswered();
     AllocatorState state = state(holdsLease);
-    replicas.pausePoolDemand();
+    environment.pausePoolDemand();
     switch (state) {
       case STARTING -> outcome = ServiceReconciler.Outcome.NOTHING;
       case CUT_OFF -> {}
@@ -148,7 +143,7 @@ final class PassRunner {
         updateDhcpLeases(pass);
         scheduleSharingConflicts(pass);
         scheduleProbes();
-        replicas.publishPoolDemand(dynamicPools.demand());
+        environment.publishPoolDemand(dynamicPools.demand());
         planNodeRules(pass);
       }
     }
@@ -199,7 +194,7 @@ final class PassRunner {
             inputs.poolReports(),
             quarantine.ofOtherHosts(),
             pool -> Allocation.holders(observed, pool, settings.loadBalancerClass()),
-            Instant.now());
+            clock.now());
     dynamicPools.update(observed, facts, state == AllocatorState.ALLOCATING);
     lastDecision.recordPools(dynamicPools.problems());
     ClusterSnapshot snapshot = dynamicPools.resolve(observed);
@@ -221,7 +216,8 @@ final class PassRunner {
             settings.node(),
             quarantine.addresses(),
             Optional.of(settings.namespace())),
-        System.nanoTime());
+        clock.nanoTime(),
+        clock.now());
   }
 
   /**
@@ -259,7 +255,7 @@ final class PassRunner {
   private void updateDhcpLeases(ServiceReconciler.Pass pass) {
     if (pass.mayAllocate()) {
       dynamicPools.adjustLeases(
-          outcome.waitingForLeases(), reconciler::usedAddresses, Instant.now(), System.nanoTime());
+          outcome.waitingForLeases(), reconciler::usedAddresses, clock.now(), clock.nanoTime());
     }
   }
 
@@ -298,8 +294,8 @@ final class PassRunner {
    */
   private void planNodeRules(ServiceReconciler.Pass pass) {
     if (placementStart.hasStarted()) {
-      nodeRules.tell(
-          new NodeRulesPublisher.Update(
+      environment.planNodeRules(
+          new NodeRulesCore.Update(
               new SpreadInput(
                   pass.snapshot(),
                   inputs.speakersIncludingMissing(),
@@ -330,7 +326,8 @@ final class PassRunner {
   private void publishConfigurationAndNodes() {
     ClusterSnapshot snapshot = inputs.snapshot().orElseThrow();
     reporter.reportConfiguration(snapshot);
-    replicas.publishConfigurationAndNodes(api.lease().term(), snapshot);
+    long term = api.lease().term();
+    environment.publishConfigurationAndNodes(term, NodeList.of(term, snapshot.nodes().values()));
   }
 
   boolean hasReadClusterAndPlan() {

@@ -1,18 +1,18 @@
 package io.herald.allocator;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.javadsl.TimerScheduler;
+import io.herald.actors.inbox.Inbox;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.allocator.report.StatusReports;
 import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.plan.PlacementStart;
 import io.herald.runtime.threads.CpuThrottle;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when the {@link AllocatorActor} runs its next allocation pass, and sets the actor's
+ * Decides when the {@link AllocatorCore} runs its next allocation pass, and sets the actor's
  * timers.
  *
  * <p>A pass normally follows a change at once. When changes keep coming, passes pause so that they
@@ -43,7 +43,7 @@ final class PassSchedule {
 
   private static final Logger log = LoggerFactory.getLogger(PassSchedule.class);
 
-  /** The timer messages of the {@link AllocatorActor}. Each names the work that is due. */
+  /** The timer messages of the {@link AllocatorCore}. Each names the work that is due. */
   enum Due implements AllocatorCommand {
     REQUESTED_PASS,
     PERIODIC_PASS,
@@ -71,24 +71,23 @@ final class PassSchedule {
     PASS_REQUESTED
   }
 
-  private final ActorRef<AllocatorCommand> allocator;
-  private final TimerScheduler<AllocatorCommand> timers;
+  private final Inbox<AllocatorCommand> inbox;
+  private final LongSupplier cpuTime;
   private final WriteBacklog backlog;
-  private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
+  private final CpuThrottle throttle;
   private final PassCheck check;
-  private long nextCheck = System.nanoTime() + FIRST_CHECK.toNanos();
+  private long nextCheck;
   private State state = State.IDLE;
 
   PassSchedule(
-      ActorRef<AllocatorCommand> allocator,
-      TimerScheduler<AllocatorCommand> timers,
-      WriteBacklog backlog,
-      PassCheck check) {
+      Inbox<AllocatorCommand> inbox, LongSupplier cpuTime, WriteBacklog backlog, PassCheck check) {
     this.check = check;
-    this.allocator = allocator;
-    this.timers = timers;
+    this.inbox = inbox;
+    this.cpuTime = cpuTime;
     this.backlog = backlog;
-    timers.startTimerWithFixedDelay(Due.PERIODIC_PASS, RESYNC_INTERVAL);
+    throttle = new CpuThrottle(inbox.nanoTime());
+    nextCheck = inbox.nanoTime() + FIRST_CHECK.toNanos();
+    inbox.startPeriodicTimer(Due.PERIODIC_PASS, RESYNC_INTERVAL, RESYNC_INTERVAL);
   }
 
   /**
@@ -100,11 +99,11 @@ final class PassSchedule {
       return;
     }
     state = State.PASS_REQUESTED;
-    Duration pause = backlog.delay(throttle.requiredPause(System.nanoTime()));
+    Duration pause = backlog.delay(throttle.requiredPause(inbox.nanoTime()));
     if (pause.isZero()) {
-      allocator.tell(Due.REQUESTED_PASS);
+      inbox.post(Due.REQUESTED_PASS);
     } else {
-      timers.startSingleTimer(Due.REQUESTED_PASS, pause);
+      inbox.startSingleTimer(Due.REQUESTED_PASS, pause);
     }
   }
 
@@ -115,19 +114,19 @@ final class PassSchedule {
    */
   void runRequested(Runnable pass) {
     state = State.IDLE;
-    long begun = System.nanoTime();
-    long cpu = CpuThrottle.cpuTime();
+    long begun = inbox.nanoTime();
+    long cpu = cpuTime.getAsLong();
     pass.run();
-    throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, System.nanoTime());
+    throttle.recordPass(begun, cpuTime.getAsLong() - cpu, inbox.nanoTime());
   }
 
   /** Runs a periodic allocation pass, with a check if one is due. */
   void runPeriodic(Runnable pass) {
-    check.setDue(System.nanoTime() - nextCheck >= 0);
-    long cpu = CpuThrottle.cpuTime();
+    check.setDue(inbox.nanoTime() - nextCheck >= 0);
+    long cpu = cpuTime.getAsLong();
     pass.run();
     if (check.isDue()) {
-      nextCheck = System.nanoTime() + (CpuThrottle.cpuTime() - cpu) * CHECK_PAUSE_RATIO;
+      nextCheck = inbox.nanoTime() + (cpuTime.getAsLong() - cpu) * CHECK_PAUSE_RATIO;
       check.setDue(false);
     }
   }
@@ -158,8 +157,8 @@ final class PassSchedule {
   }
 
   private void startUnlessActive(Due due, Duration delay) {
-    if (!timers.isTimerActive(due)) {
-      timers.startSingleTimer(due, delay);
+    if (!inbox.isTimerActive(due)) {
+      inbox.startSingleTimer(due, delay);
     }
   }
 }

@@ -19,13 +19,12 @@ import java.util.stream.Collectors;
  */
 final class QuarantineProbes {
 
-  private final Quarantine quarantine;
   private final Address ownAddress;
   private final ActorRef<AllocatorCommand> replyTo;
   private Map<String, ActorRef<ProbeRequest>> byHostPort = Map.of();
 
-  QuarantineProbes(Quarantine quarantine, Address ownAddress, ActorRef<AllocatorCommand> replyTo) {
-    this.quarantine = quarantine;
+  QuarantineProbes(Address ownAddress, ActorRef<AllocatorCommand> replyTo) {
+
     this.ownAddress = ownAddress;
     this.replyTo = replyTo;
   }
@@ -46,13 +45,8 @@ final class QuarantineProbes {
     return address.getHost().orElseThrow() + ":" + address.getPort().orElseThrow();
   }
 
-  /**
-   * Asks speakers to probe those of the quarantined addresses whose next probe is due.
-   *
-   * @param awaited the quarantined addresses that Services wait for
-   * @param speakers the reports of the live speakers, by node name
-   */
-  void send(Set<IpAddress> awaited, Map<String, SpeakerReport> speakers) {
+  /** Implements {@link AllocatorEnvironment#probe}. */
+  void send(Quarantine quarantine, Set<IpAddress> awaited, Map<String, SpeakerReport> speakers) {
     List<SpeakerReport> probers =
         speakers.values().stream()
             .filter(report -> byHostPort.containsKey(report.memberId().hostPort()))

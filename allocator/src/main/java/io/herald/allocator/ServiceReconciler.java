@@ -52,8 +52,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out the main steps of an allocation pass: it decides the addresses, BGP routes, owners
  * and conditions of the Services. Each step decides again only for those that have changed. {@link
- * AllocatorActor} calls the steps in the order in which they appear here. Between passes, this
- * class tracks which status writes are pending. It uses neither actor messages nor timers. Not
+ * PassRunner} calls the steps in the order in which they appear here. Between passes, this class
+ * tracks which status writes are pending. It uses neither actor messages nor timers. Not
  * thread-safe.
  */
 final class ServiceReconciler {
@@ -76,7 +76,8 @@ final class ServiceReconciler {
       boolean mayPlace,
       Routers routers,
       AllocationSettings allocationSettings,
-      long nanos) {
+      long nanos,
+      Instant now) {
 
     /** Returns whether this pass may assign addresses and write the Services' statuses. */
     boolean mayAllocate() {
@@ -212,7 +213,7 @@ final class ServiceReconciler {
         ledger.equals(AllocationState.EMPTY)
             ? AllocationState.fromPlan(pass.planner().plan())
             : ledger;
-    claimBook.beforePass(snapshot, known, Instant.now());
+    claimBook.beforePass(snapshot, known, pass.now());
     AllocationResult allocation =
         allocator.reconcile(
             snapshot,
@@ -222,7 +223,7 @@ final class ServiceReconciler {
     adopted.addAll(allocation.adoptedAddresses());
     if (pass.mayAllocate()) {
       ledger = allocation.state();
-      claimBook.afterPass(allocation, Instant.now());
+      claimBook.afterPass(allocation, pass.now());
       allocation.events().forEach(publishEvent);
       conditions
           .addressWrites(allocation, predictUnannounced(pass, allocation))
@@ -290,7 +291,7 @@ final class ServiceReconciler {
     if (planned.changed()) {
       publishPlan.accept(planner.plan());
       moves.update(
-          planned.input().previous(), planner.plan(), placement.explanations(), Instant.now());
+          planned.input().previous(), planner.plan(), placement.explanations(), pass.now());
     }
     moves.explain(pass.speakers().live());
     if (check.isDue()) {
@@ -415,7 +416,7 @@ final class ServiceReconciler {
    * Records the conditions {@code Spread} and {@code VirtualMAC} that Services should have. Returns
    * whether they have changed, so that an allocation pass has to write them.
    */
-  boolean recordNodeRules(NodeRulesPublisher.Report next) {
+  boolean recordNodeRules(NodeRulesCore.Report next) {
     leftOut = next.leftOut();
     nodeRulesDifferences = next.differences();
     return conditions.setNodeRuleConditions(next.conditions());

@@ -1,6 +1,5 @@
 package io.herald.allocator;
 
-import akka.actor.typed.ActorRef;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.model.api.ClusterListener;
 import io.herald.model.api.ConfigurationMemory;
@@ -8,11 +7,12 @@ import io.herald.model.api.KubernetesApi;
 import io.herald.model.snapshot.ClusterSnapshot;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The allocator's watch of the Kubernetes API, which delivers snapshots to the {@link
- * AllocatorActor} and knows whether addresses may be allocated from them.
+ * AllocatorCore} and knows whether addresses may be allocated from them.
  *
  * <p>Only a watch that started after the Lease was acquired is sure to show every address that the
  * previous holder gave out. So acquiring the Lease starts a new watch, and the allocator does not
@@ -29,13 +29,13 @@ final class SnapshotWatch {
   record Reachable(Source source, boolean reachable) implements AllocatorCommand {}
 
   private final KubernetesApi api;
-  private final ActorRef<AllocatorCommand> allocator;
+  private final Consumer<AllocatorCommand> allocator;
   private Source source;
   private KubernetesApi.Watch watch;
   private boolean readWithLease;
 
   SnapshotWatch(
-      KubernetesApi api, ActorRef<AllocatorCommand> allocator, ConfigurationMemory memory) {
+      KubernetesApi api, Consumer<AllocatorCommand> allocator, ConfigurationMemory memory) {
     this.api = api;
     this.allocator = allocator;
     source = new Source(allocator, api.lease().term() > 0, memory);
@@ -87,7 +87,7 @@ final class SnapshotWatch {
    * into messages to the allocator.
    */
   static final class Source implements ClusterListener {
-    private final ActorRef<AllocatorCommand> allocator;
+    private final Consumer<AllocatorCommand> allocator;
     private final boolean afterAcquisition;
     private final ConfigurationMemory memory;
 
@@ -98,7 +98,7 @@ final class SnapshotWatch {
     private final AtomicReference<@Nullable ClusterSnapshot> latest = new AtomicReference<>();
 
     private Source(
-        ActorRef<AllocatorCommand> allocator,
+        Consumer<AllocatorCommand> allocator,
         boolean afterAcquisition,
         ConfigurationMemory memory) {
       this.memory = memory;
@@ -109,7 +109,7 @@ final class SnapshotWatch {
     @Override
     public void onSnapshot(ClusterSnapshot seen) {
       if (latest.getAndSet(seen) == null) {
-        allocator.tell(new Changed(this));
+        allocator.accept(new Changed(this));
       }
     }
 
@@ -120,7 +120,7 @@ final class SnapshotWatch {
 
     @Override
     public void onReachable(boolean reachable) {
-      allocator.tell(new Reachable(this, reachable));
+      allocator.accept(new Reachable(this, reachable));
     }
   }
 }

@@ -377,7 +377,7 @@ class AllocatorActorTest {
     server.pauseWatches(true);
     server.apply(service("other").assigned("default", FIRST.toString()));
     server.release();
-    term.tell(AllocatorActor.CheckLease.NOW);
+    term.tell(AllocatorCore.CheckLease.NOW);
     soon().until(() -> status().holding());
     steadily().untilAsserted(() -> assertThat(server.written).isEmpty());
     assertThat(server.holder().watches).isEqualTo(2);

@@ -56,7 +56,7 @@ class NodeRulesPublisherTest {
             NodeRulesPublisher.create(
                 () -> 2, TestSpeaker.SETTINGS, conditions -> planned.set(true)))
         .tell(
-            new NodeRulesPublisher.Update(
+            new NodeRulesCore.Update(
                 new SpreadInput(noServices, Map.of(), Set.of(), Plan.EMPTY, List.of()), true));
     await().untilTrue(planned);
 

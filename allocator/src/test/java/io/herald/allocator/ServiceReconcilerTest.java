@@ -31,6 +31,7 @@ import io.herald.placement.plan.PlannerInput.SpeakerRoster;
 import io.herald.placement.routes.Routers;
 import io.herald.placement.spread.SpreadSettings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,7 +131,8 @@ class ServiceReconcilerTest {
             true,
             Routers.of(Map.of()),
             new AllocationSettings(Optional.empty(), "a", Map.of()),
-            Duration.ofSeconds(second).toNanos());
+            Duration.ofSeconds(second).toNanos(),
+            Instant.ofEpochSecond(second));
     ServiceReconciler.Allocated addresses = reconciler.allocateAddresses(pass);
     reconciler.chooseOwners(pass, addresses, reconciler.routeOverBgp(pass, addresses));
     return planner

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Corrects the result of {@link Placement} so that missing speakers keep their addresses. A speaker
- * is missing if it has been unreachable for {@code SpeakerWatch.UNREACHABLE_TIMEOUT}, or was
+ * is missing if it has been unreachable for {@code SpeakerWatchCore.UNREACHABLE_TIMEOUT}, or was
  * removed from the cluster, without having announced its shutdown. The allocator cannot tell
  * whether its node is dead, or cut off and still answering clients.
  *

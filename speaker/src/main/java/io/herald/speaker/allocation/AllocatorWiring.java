@@ -106,7 +106,7 @@ public final class AllocatorWiring {
         problem.kind() == WriteProblem.Kind.REFUSED, problem.message(), problem.fix());
   }
 
-  static AllocatorSettings allocatorSettings(Settings settings) {
+  public static AllocatorSettings allocatorSettings(Settings settings) {
     Settings.Services services = settings.services();
     return new AllocatorSettings(
         settings.node().name(),
