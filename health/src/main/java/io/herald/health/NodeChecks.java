@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.herald.actors.inbox.ActorInbox;
 import io.herald.actors.nodes.NodeFeed;
+import io.herald.health.forwarding.ClientWatch;
 import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.probe.KubeProxyHealth.Answers;
@@ -83,7 +84,8 @@ public final class NodeChecks {
   private record RealNode(
       Supplier<CompletionStage<Answers>> proxies,
       Supplier<List<ClientAnswer>> answers,
-      Supplier<List<ProbeTarget>> ports)
+      Supplier<List<ProbeTarget>> ports,
+      ClientWatch clients)
       implements NodeChecksCore.OwnNode {
     @Override
     public CompletionStage<Answers> checkProxies() {
@@ -135,6 +137,7 @@ public final class NodeChecks {
       Supplier<CompletionStage<Answers>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
       Supplier<List<ProbeTarget>> failingPorts,
+      ClientWatch clients,
       Duration proofTime,
       NodeEvidence.Receiver health,
       Listener listener) {
@@ -146,7 +149,7 @@ public final class NodeChecks {
                       new NodeChecksCore(
                           new ActorInbox<>(context.getSelf(), timers),
                           node,
-                          new RealNode(kubeProxyHealth, clientAnswers, failingPorts),
+                          new RealNode(kubeProxyHealth, clientAnswers, failingPorts, clients),
                           wire,
                           proofTime,
                           ThreadLocalRandom.current(),

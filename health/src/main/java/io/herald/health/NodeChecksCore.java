@@ -8,6 +8,7 @@ import io.herald.health.NodeChecks.Outcome;
 import io.herald.health.NodeChecks.PlanChanged;
 import io.herald.health.NodeChecks.ReportsChanged;
 import io.herald.health.NodeChecks.TestService;
+import io.herald.health.forwarding.ClientWatch;
 import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.forwarding.ServiceTester;
@@ -53,6 +54,11 @@ public final class NodeChecksCore {
 
     /** Returns the ports at which clients get no answer through this node. */
     List<ProbeTarget> failingPorts();
+
+    /** Returns the watch over this node's clients, which is the same at every call. */
+    default ClientWatch clients() {
+      return ClientWatch.NONE;
+    }
 
     /** See {@link ServiceClient#anyAccepts}. */
     CompletionStage<Boolean> anyAccepts(List<ProbeTarget> services);
@@ -210,6 +216,7 @@ public final class NodeChecksCore {
     long now = inbox.nanoTime();
     readReplies();
     check.clientsSampled(node.failingPorts());
+    check.watchClients(node.clients(), now);
     tickEvery(check.tick(now));
     listener.podsProbed(check.podProbes());
     listener.problemsFound(check.problems(now));

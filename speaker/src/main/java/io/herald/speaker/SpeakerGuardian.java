@@ -18,6 +18,7 @@ import io.herald.actors.supervision.FailureInterceptor;
 import io.herald.announcer.AnnouncementController;
 import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.QuarantineProber;
+import io.herald.announcer.wire.ClientCapture;
 import io.herald.announcer.wire.Wire;
 import io.herald.bootstrap.merge.ClusterMerge;
 import io.herald.bootstrap.merge.NonMemberWatch;
@@ -37,6 +38,9 @@ import io.herald.model.api.EventReason;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.snapshot.TestedService;
 import io.herald.model.state.StateDocument.UnreachableMember;
 import io.herald.model.state.StateSection;
 import io.herald.packets.capture.PolledCaptures;
@@ -256,6 +260,7 @@ public final class SpeakerGuardian {
                         .nodeRules()
                         .map(rules -> rules.silentPods().failingPorts())
                         .orElse(List.of()),
+                new ClientCapture(node, components.wire().orElseThrow()::links, this::readExposure),
                 settings.liveness().takeover().proof(),
                 evidence,
                 results),
@@ -264,6 +269,14 @@ public final class SpeakerGuardian {
       speaker.state().serviceTests(serviceTests(checks));
     }
     return checks;
+  }
+
+  private Optional<Exposure> readExposure(ServiceKey service) {
+    return settings.kubernetes().enabled()
+        ? new ServiceLookup(AllocatorWiring.kubernetesSettings(settings))
+            .read(service)
+            .map(TestedService::exposure)
+        : Optional.empty();
   }
 
   private ServiceTests serviceTests(ActorRef<NodeChecks.Command> checks) {

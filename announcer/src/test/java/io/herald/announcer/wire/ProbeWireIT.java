@@ -21,8 +21,8 @@ class ProbeWireIT {
       table inet service {
         chain translate {
           type nat hook prerouting priority -100;
-          ip daddr 192.168.1.210 tcp dport { 80, 81 } dnat ip to 10.42.0.2;
-          ip6 daddr 2001:db8::210 tcp dport { 80, 81 } dnat ip6 to fd42::2;
+          ip daddr 192.168.1.210 meta l4proto { tcp, udp } th dport { 80, 81 } dnat ip to 10.42.0.2;
+          ip6 daddr 2001:db8::210 meta l4proto { tcp, udp } th dport { 80, 81 } dnat ip6 to fd42::2;
         }
         chain refuse {
           type filter hook prerouting priority -150;
@@ -68,6 +68,50 @@ class ProbeWireIT {
       assertThat(counter(lan.a, "TcpOutRsts")).as("resets by the prober's kernel").isZero();
       assertThat(lan.a.neighbor(V4) + lan.a.neighbor(V6)).as("ARP and NDP").isEmpty();
     }
+  }
+
+  @Test
+  void clientsOfANode_areSeenAsServedOnlyWhileItForwards() {
+    try (Lan lan = new Lan();
+        Namespace pod = Namespace.create("pod");
+        Agent server = Agent.start(pod, ListenerAgent.class, "80");
+        Agent watch =
+            Agent.start(
+                lan.b.inside("setpriv", "--bounding-set", "-all,+net_raw"), WireAgent.class)) {
+      Lan.awaitLinks(watch);
+      forward(lan.b, pod);
+      lan.a.ip("route add " + V4 + " via 192.168.1.2");
+      lan.a.ip("route add " + V6 + " via 2001:db8::2");
+
+      for (String address : List.of(V4, V6)) {
+        awaitSample(watch, lan.a, "udp", address, "SERVED");
+        awaitSample(watch, lan.a, "tcp", address, "ACCEPTED");
+      }
+      assertThat(server.events()).isNotEmpty();
+
+      lan.b.exec(
+          "nft", "add chain inet service f { type filter hook forward priority 0; policy drop; }");
+      for (String address : List.of(V4, V6)) {
+        awaitSample(watch, lan.a, "udp", address, "UNANSWERED");
+        awaitSample(watch, lan.a, "tcp", address, "UNANSWERED");
+      }
+    }
+  }
+
+  /** Lets a client send to port 80, at which the pod accepts TCP and never answers UDP. */
+  private static void awaitSample(
+      Agent watch, Namespace client, String protocol, String address, String expected) {
+    String send = "timeout 0.2 bash -c 'echo hello >/dev/%s/%s/80' || true";
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> {
+              watch.ask("clients " + address);
+              client.exec("sh", "-c", send.formatted(protocol, address));
+              assertThat(watch.ask("clients " + address))
+                  .as(protocol + address)
+                  .isEqualTo(expected);
+            });
   }
 
   private static void forward(Namespace node, Namespace pod) {

@@ -6,6 +6,7 @@ import io.herald.announcer.arpndp.WireEntry;
 import io.herald.announcer.standin.ProbeTurn;
 import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.health.forwarding.ClientWatch;
 import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.model.net.Cidr;
@@ -13,7 +14,14 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.snapshot.ServicePort;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -37,6 +45,7 @@ import java.util.stream.Stream;
 public final class WireAgent implements WireListener {
 
   private static final Set<IpAddress> STANDBYS = new HashSet<>();
+  private static ClientWatch clients;
   private static ProbeTurn turn = turn(0, 1);
 
   private WireAgent() {}
@@ -125,6 +134,10 @@ public final class WireAgent implements WireListener {
       case "syn" -> {
         return String.valueOf(syn(wire.probeWire(), words));
       }
+      // The argument is the address of a Service that has port 80 for TCP and UDP.
+      case "clients" -> {
+        return sampleClients(wire, address(words)).toString();
+      }
       case "stats" -> {
         return String.valueOf(wire.stats().get(address(words)));
       }
@@ -153,6 +166,23 @@ public final class WireAgent implements WireListener {
             MacAddress.parse(words[3]),
             IpAddress.parse(words[4]),
             Integer.parseInt(words[5])));
+  }
+
+  private static ClientWatch.Sample sampleClients(Wire wire, IpAddress address) {
+    if (clients == null) {
+      var ports = Map.of(1L, new ServicePort("TCP", 80), 2L, new ServicePort("UDP", 80));
+      clients =
+          new ClientCapture(
+              "self", wire::links, key -> Optional.of(new Exposure(ports, false, List.of())));
+    }
+    var assignment =
+        new Assignment(
+            address,
+            new TreeSet<>(Set.of(new ServiceKey("default", "web"))),
+            List.of(new Candidate("self", LinkSelection.ALL)),
+            1);
+    return clients.sample(
+        Plan.of(PlanVersion.NONE, List.of(assignment), List.of(new IpRange(address, address))));
   }
 
   private static void retire(Wire wire, IpAddress address, boolean retiring) {

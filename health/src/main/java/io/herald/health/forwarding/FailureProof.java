@@ -15,13 +15,14 @@ import java.util.OptionalLong;
  *
  * <p>The node <i>confirms</i> the suspicion if its own connections to the probed Services have
  * stopped working too, or if its own probes no longer get through its interface. A firewall against
- * the others' probes causes neither.
+ * the others' probes causes neither. Nor does a kernel that has only stopped forwarding, which
+ * {@link UnansweredClients} proves instead.
  *
  * <table>
  *   <caption>When the node fails the forwarding check</caption>
  *   <tr><th>The suspicion is<th>Connections survive a move<th>A move cuts connections
  *   <tr><td>Confirmed<td>At once<td>After the time that proves a failure
- *   <tr><td>Not confirmed<td>After {@link #RING_DELAY}<td>Never
+ *   <tr><td>Not confirmed<td>After {@link #RING_DELAY}<td>When the clients prove it
  * </table>
  *
  * <p>Not thread-safe; times are those of {@link System#nanoTime}.
@@ -63,10 +64,21 @@ final class FailureProof {
   private boolean cannotConnect;
   private OptionalLong suspectedSince = OptionalLong.empty();
   private OptionalLong confirmedSince = OptionalLong.empty();
+  private UnansweredClients clients;
   private boolean failed;
 
   FailureProof(Duration proof) {
     this.proof = proof;
+    clients = new UnansweredClients(proof);
+  }
+
+  /** Samples the clients while they can decide a suspicion, and otherwise stops the watch. */
+  void watchClients(ClientWatch watch, Topology topology, long now) {
+    if (suspectedSince.isPresent() && !failed && !clients.haveClearedNode()) {
+      clients.record(watch.sample(topology.plan()), now);
+    } else {
+      watch.stop();
+    }
   }
 
   /**
@@ -111,10 +123,13 @@ final class FailureProof {
    */
   void update(Topology topology, boolean suspected, boolean linkSilent, long now) {
     recordRings(topology, now);
+    if (suspected != suspectedSince.isPresent()) {
+      clients = new UnansweredClients(proof);
+    }
     suspectedSince = since(suspectedSince, suspected, now);
     cannotConnect &= suspected;
     confirmedSince = since(confirmedSince, suspected && (cannotConnect || linkSilent), now);
-    if (!suspected || failed) {
+    if (!suspected || failed || clients.proveFailure()) {
       failed = suspected;
     } else if (confirmedSince.isPresent()) {
       failed = hasLasted(confirmedSince, proof, now) || isHarmless(topology, earlier(topology));

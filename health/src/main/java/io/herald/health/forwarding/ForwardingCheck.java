@@ -150,6 +150,11 @@ public final class ForwardingCheck {
             .toList();
   }
 
+  /** Observes this node's clients while the node is suspected. Call it before each tick. */
+  public void watchClients(ClientWatch watch, long now) {
+    proof.watchClients(watch, topology, now);
+  }
+
   public void replied(Reply reply) {
     prober.replied(topology, reply);
   }

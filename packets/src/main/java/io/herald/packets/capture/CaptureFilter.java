@@ -116,6 +116,32 @@ public record CaptureFilter(List<IpRange> ranges) {
     return parts.add(PROBE_REPLIES).toString();
   }
 
+  /** Returns the expression for a separate capture of the packets that arrive for the pools. */
+  public String requests() {
+    return "inbound and (tcp or udp or sctp) and " + inPools("ip[16:4]", IPV6_DESTINATION);
+  }
+
+  /**
+   * Returns the expression for a separate capture of the packets that leave with a source in the
+   * pools, and of the forwarded UDP datagrams. Those of the node itself have a TTL of 64 or 255.
+   */
+  public String answers() {
+    return ("outbound and (((tcp or udp or sctp) and %s) or (udp and "
+            + "((ip and ip[8] != 64 and ip[8] != 255) or (ip6 and ip6[7] != 64 and ip6[7] != 255))))")
+        .formatted(inPools("ip[12:4]", IPV6_SOURCE));
+  }
+
+  private String inPools(String ipv4Field, int ipv6Offset) {
+    StringJoiner any = new StringJoiner(" or ", "(", ")").setEmptyValue("(ip or ip6)");
+    for (IpRange range : ranges) {
+      any.add(
+          range.first().isIpv4()
+              ? "(ip and " + between(ipv4Field, range) + ")"
+              : "(ip6 and " + inPrefix(ipv6Offset, range) + ")");
+    }
+    return any.toString();
+  }
+
   private static String between(String field, IpRange range) {
     return between(field, range.first().low(), range.last().low());
   }

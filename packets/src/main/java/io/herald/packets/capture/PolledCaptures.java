@@ -34,23 +34,34 @@ public final class PolledCaptures {
    * libpcap's syntax. Does nothing if that capture is already open.
    */
   public void open(Link link, String filter) throws IOException {
-    Key key = new Key(link.name(), link.index(), filter);
+    open(new Key(link.name(), link.index(), filter));
+  }
+
+  /**
+   * Does the same for all interfaces together. The frames then have libpcap's "cooked" header in
+   * place of an Ethernet header.
+   */
+  public void openOnAllInterfaces(String filter) throws IOException {
+    open(new Key("any", 0, filter));
+  }
+
+  private void open(Key key) throws IOException {
     if (handles.containsKey(key)) {
       return;
     }
     try {
       PcapHandle handle =
-          new PcapHandle.Builder(link.name())
+          new PcapHandle.Builder(key.link())
               .snaplen(SNAPLEN)
               .immediateMode(true)
               .bufferSize(BUFFER_BYTES)
               .build();
       handles.put(key, handle);
-      handle.setFilter(filter, BpfProgram.BpfCompileMode.OPTIMIZE);
+      handle.setFilter(key.filter(), BpfProgram.BpfCompileMode.OPTIMIZE);
       handle.setBlockingMode(PcapHandle.BlockingMode.NONBLOCKING);
     } catch (PcapNativeException | NotOpenException e) {
       close(key);
-      throw new IOException("cannot open " + link.name() + ": " + e.getMessage(), e);
+      throw new IOException("cannot open " + key.link() + ": " + e.getMessage(), e);
     }
   }
 

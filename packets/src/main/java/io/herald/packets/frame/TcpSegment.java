@@ -25,6 +25,7 @@ public record TcpSegment(
 
   public static final int SYN = 0x02;
   public static final int RST = 0x04;
+  public static final int PSH = 0x08;
   public static final int ACK = 0x10;
 
   private static final int TCP = 6;
