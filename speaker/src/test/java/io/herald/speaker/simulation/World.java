@@ -6,6 +6,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.settings.SettingsLoader;
 import io.herald.speaker.simulation.kubernetes.Kubernetes;
+import io.herald.speaker.simulation.traffic.Traffic;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -37,6 +38,7 @@ public final class World extends VirtualTime {
   public final List<IpAddress> addresses = new ArrayList<>();
   final Services services;
   public final Kubernetes kubernetes;
+  public final Traffic traffic;
 
   /** The shipped default settings, with the node rules on or off. */
   public final Settings settings;
@@ -91,6 +93,7 @@ public final class World extends VirtualTime {
     }
     services = new Services(machines, addresses);
     kubernetes = new Kubernetes(this);
+    traffic = new Traffic(this);
     // The machines start at different times, so that their heartbeats are staggered.
     machines.forEach(machine -> after(random.nextInt((int) (500 * MS)), machine::start));
   }
