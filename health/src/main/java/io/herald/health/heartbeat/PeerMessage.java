@@ -10,4 +10,5 @@ package io.herald.health.heartbeat;
  * @param sequence a number that increases with every datagram of the sender, as in a heartbeat
  * @param content at most {@link PeerMessageCodec#MAX_CONTENT} opaque bytes, which are not copied
  */
-record PeerMessage(long sender, long receiver, long sequence, byte[] content) implements Decoded {}
+public record PeerMessage(long sender, long receiver, long sequence, byte[] content)
+    implements Decoded {}

@@ -143,6 +143,6 @@ final class Allocator {
 
   private boolean present(String node) {
     return node.equals(speaker.machine.name)
-        || world.now - speaker.gossipAt.getOrDefault(node, Long.MIN_VALUE / 2) < GONE;
+        || world.now - speaker.membership.heardAt(world.machine(node)) < GONE;
   }
 }

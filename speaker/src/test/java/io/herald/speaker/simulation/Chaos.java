@@ -10,7 +10,7 @@ final class Chaos {
   private static final long QUIET = 20_000 * World.MS;
 
   /** Longer than any address may be unanswered. */
-  private static final long LASTING = Disturbance.SEVERAL.dark + 2_000 * World.MS;
+  private static final long LASTING = Disturbance.SEVERAL.dark(World.DEFAULTS) + 2_000 * World.MS;
 
   private static final List<Disturbance> KINDS =
       List.copyOf(EnumSet.complementOf(EnumSet.of(Disturbance.SEVERAL)));

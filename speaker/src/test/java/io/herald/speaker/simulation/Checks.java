@@ -112,7 +112,7 @@ final class Checks {
     long lasted = lasted(darkSince[number], machine.index, dark);
     long quiet = Math.min(lasted, world.now - disturbedAt);
     worstDark[latest.ordinal()] = Math.max(worstDark[latest.ordinal()], quiet);
-    if (quiet > latest.dark) {
+    if (quiet > latest.dark(world.settings)) {
       throw new Violation(
           "%s is dark, though %s could answer, for %d ms, after %s"
               .formatted(address, machine, quiet / World.MS, latest));

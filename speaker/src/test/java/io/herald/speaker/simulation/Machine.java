@@ -1,12 +1,12 @@
 package io.herald.speaker.simulation;
 
+import io.herald.actors.replication.ClusterState;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.MemberId;
+import io.herald.model.plan.Plan;
 import io.herald.model.report.NodeRulesStatus;
-import io.herald.model.report.SpeakerReport;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,16 +23,18 @@ public final class Machine {
   public final String name;
   public final InetSocketAddress address;
   public final MacAddress mac;
+  public final IpAddress lanAddress;
   public boolean powered = true;
 
-  /**
-   * The carrier of the interface that addresses are announced on. Heartbeats use another interface.
-   */
+  /** The carrier of the interface that addresses are announced on. */
   public boolean carrier = true;
 
   public boolean running;
   public long incarnation;
   public Speaker speaker;
+
+  /** The process's copy of the plan, the reports and its view of the nodes. */
+  ClusterState cluster = new ClusterState();
 
   /** The process's heartbeat service, which outlives an actor system. */
   SimulatedHeartbeat peers;
@@ -71,14 +73,20 @@ public final class Machine {
 
   private final List<Outage> outages = new ArrayList<>();
   private final Set<Outage.Kind> faults = EnumSet.noneOf(Outage.Kind.class);
+
+  /** The boot in which a process last wrote its state folder, which is in memory. */
+  private int storedInBoot;
+
   private boolean catchesUp;
   private final List<Runnable> backlog = new ArrayList<>();
 
-  Machine(World world, int index, InetSocketAddress address) {
+  Machine(World world, int index) {
     this.world = world;
     this.index = index;
     this.name = "node" + (index + 1);
-    this.address = address;
+    lanAddress = IpAddress.parse("192.168.1." + (11 + index));
+    String host = world.twoNetworks ? "10.0.0." + (index + 1) : lanAddress.toString();
+    address = new InetSocketAddress(host, 7946);
     mac = MacAddress.parse("02:00:00:00:00:0" + (index + 1));
   }
 
@@ -97,11 +105,14 @@ public final class Machine {
     if (running) {
       return;
     }
-    Speaker earlier = powered ? speaker : null;
+    Speaker earlier = storedInBoot == boots && powered ? speaker : null;
+    Plan stored = cluster.plan();
+    cluster = new ClusterState();
     boot();
     carrier = true;
     record(Outage.Kind.NO_CARRIER, false);
     running = true;
+    storedInBoot = boots;
     record(Outage.Kind.NO_SPEAKER, false);
     pausedUntil = Long.MIN_VALUE;
     catchesUp = false;
@@ -112,10 +123,10 @@ public final class Machine {
     join();
     world.publish(observer -> observer.processStarted(this));
     if (earlier != null) {
-      speaker.restore(earlier);
+      speaker.restore(earlier, stored);
     }
     speaker.start();
-    peers.start();
+    peers.scheduleWake();
   }
 
   private void join() {
@@ -133,9 +144,9 @@ public final class Machine {
       join();
       if (world.bug == Bug.RESTART_CLEARS_THE_WIRE) {
         wire.announced.clear();
-      } else {
-        speaker.resume(earlier);
+        cluster = new ClusterState();
       }
+      speaker.replica.merge(earlier.replica.registers());
       speaker.start();
       peers.leaving(true);
     }
@@ -193,9 +204,9 @@ public final class Machine {
     return faults.contains(fault);
   }
 
-  /** Returns whether the machine has power and is not silent. */
+  /** Returns whether the machine can exchange frames with other machines. */
   public boolean isOnline() {
-    return powered && !has(Outage.Kind.SILENT);
+    return powered && !has(Outage.Kind.SILENT) && (carrier || world.twoNetworks);
   }
 
   /** Returns whether the kubelet, kube-proxy and the pods get to run. */
@@ -269,9 +280,13 @@ public final class Machine {
     return world.now < pausedUntil;
   }
 
+  boolean isStalled() {
+    return paused() || catchesUp;
+  }
+
   /** Runs an action now, or when the process resumes. */
   public void whenAwake(Runnable action) {
-    if (paused() || catchesUp) {
+    if (isStalled()) {
       backlog.add(action);
     } else {
       action.run();
@@ -292,29 +307,22 @@ public final class Machine {
 
   /** Connects or disconnects the interface that addresses are announced on. */
   public void carrier(boolean on) {
+    if (carrier == on) {
+      return;
+    }
     carrier = on;
     record(Outage.Kind.NO_CARRIER, !on);
     whenAwake(
         () -> {
           if (running) {
             speaker.linksChanged();
+            wire.announced.keySet().forEach(wire::reannounce);
           }
         });
   }
 
   public List<Link> links(boolean on) {
-    return List.of(new Link("eth0", 2, mac, on, true, List.of(Cidr.parse("192.168.1.0/24"))));
-  }
-
-  SpeakerReport report(Speaker.Report written) {
-    List<Link> links = links(written.carrier() || world.bug == Bug.CARRIER_IS_NOT_REPORTED);
-    return new SpeakerReport(
-            name, memberId(written.incarnation()), links, false, written.incarnation())
-        .withNodeRules(written.nodeRules());
-  }
-
-  public MemberId memberId(long process) {
-    return new MemberId(hostPort() + "#" + process);
+    return List.of(new Link("eth0", 2, mac, on, true, List.of(new Cidr(lanAddress, 24))));
   }
 
   public String host() {
@@ -344,7 +352,11 @@ public final class Machine {
 
   /** Returns whether traffic that is sent to this node is delivered, with or without a speaker. */
   boolean forwards() {
-    return isOnline() && carrier && world.now >= forwardsFrom;
+    return isOnline() && carrier && hasBooted();
+  }
+
+  boolean hasBooted() {
+    return powered && world.now >= forwardsFrom;
   }
 
   public boolean awake() {

@@ -56,7 +56,7 @@ final class SimulatedActors implements SpeakerOutput {
     context =
         new AnnouncerContext(
             machine.name,
-            machine.memberId(machine.incarnation),
+            speaker.memberId,
             machine.wire,
             this,
             AnnouncerListener.NONE,
@@ -130,7 +130,7 @@ final class SimulatedActors implements SpeakerOutput {
   @Override
   public void toNode(String node, HandOverRequest request) {
     if (world.bug != Bug.HAND_OVERS_NEED_THE_CLUSTER) {
-      world.note(machine, world.machine(node), handOver(world.machine(node), request));
+      machine.peers.sendMessage(world.machine(node), handOver(world.machine(node), request));
     }
   }
 
@@ -189,7 +189,7 @@ final class SimulatedActors implements SpeakerOutput {
 
   @Override
   public void toNodeFailureDetector(NodeEvidence evidence) {
-    speaker.record(evidence);
+    speaker.health.record(evidence);
   }
 
   @Override
@@ -213,7 +213,7 @@ final class SimulatedActors implements SpeakerOutput {
   public void toNode(String node, List<Claim> claims) {
     if (!claims.isEmpty() && world.bug != Bug.CLAIMS_NEED_THE_CLUSTER) {
       List<Claim> sent = asSent(claims);
-      world.note(machine, world.machine(node), receiver -> receiver.hear(sent, true));
+      machine.peers.sendMessage(world.machine(node), receiver -> receiver.hear(sent, true));
     }
   }
 

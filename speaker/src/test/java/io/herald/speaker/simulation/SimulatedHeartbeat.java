@@ -1,30 +1,30 @@
 package io.herald.speaker.simulation;
 
-import io.herald.health.HealthTracker;
-import io.herald.health.NodeEvidence;
 import io.herald.health.heartbeat.Heartbeat;
 import io.herald.health.heartbeat.Observation;
 import io.herald.health.heartbeat.PeerSet;
 import io.herald.health.heartbeat.PeerTable;
-import io.herald.health.heartbeat.Suspicion;
-import io.herald.model.nodes.HeartbeatStatus;
+import io.herald.health.heartbeat.PeerView;
+import io.herald.health.peers.PeerMessages;
+import io.herald.health.peers.PeerNetwork;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A process's heartbeat service: the real {@link PeerTable} on the simulated network. */
-final class SimulatedHeartbeat implements PeerTable.Output {
-  /** A peer that neither heartbeats nor the cluster ever reached counts as dead after this. */
-  private static final long NEVER_HEARD = 5000 * World.MS;
-
+final class SimulatedHeartbeat implements PeerTable.Output, PeerNetwork {
   private final Machine machine;
   private final World world;
   private final long startedAt;
   private final PeerTable table;
-  private final Map<String, Observation> latest = new HashMap<>();
+
+  /** The messages that have arrived, by the array that stands for their encoded form. */
+  private final Map<byte[], Consumer<Speaker>> messages = new IdentityHashMap<>();
 
   private long wakeScheduled = Long.MAX_VALUE;
 
@@ -33,13 +33,6 @@ final class SimulatedHeartbeat implements PeerTable.Output {
     this.world = machine.world;
     this.startedAt = world.now;
     this.table = new PeerTable(machine.address, machine.incarnation, world.heartbeats, 0, this);
-  }
-
-  void start() {
-    Set<InetSocketAddress> others = new HashSet<>();
-    world.machines.stream().filter(m -> m != machine).forEach(m -> others.add(m.address));
-    table.peersChanged(PeerSet.watchAll(others), 0);
-    scheduleWake();
   }
 
   void leaving(boolean leaving) {
@@ -56,19 +49,37 @@ final class SimulatedHeartbeat implements PeerTable.Output {
     scheduleWake();
   }
 
-  private void scheduleWake() {
+  /** Sends a message over the heartbeat sockets. It may be lost, and does not need the cluster. */
+  void sendMessage(Machine to, Consumer<Speaker> delivery) {
+    byte[] content = new byte[0];
+    table
+        .messageFor(to.address, content, clock())
+        .ifPresent(
+            message ->
+                world.datagram(
+                    machine,
+                    to,
+                    () -> {
+                      to.peers.messages.put(content, delivery);
+                      to.peers.table.received(machine.address, message);
+                    }));
+  }
+
+  void scheduleWake() {
     long at = startedAt + table.wakeAt();
     if (at < wakeScheduled) {
       wakeScheduled = at;
-      machine.later(
-          at - world.now,
-          () -> {
-            wakeScheduled = Long.MAX_VALUE;
-            if (clock() >= table.wakeAt()) {
-              table.wake(clock());
-            }
-            scheduleWake();
-          });
+      machine.later(at - world.now, () -> wake(at));
+    }
+  }
+
+  private void wake(long scheduled) {
+    if (scheduled == wakeScheduled) {
+      wakeScheduled = Long.MAX_VALUE;
+      if (clock() >= table.wakeAt()) {
+        table.wake(clock());
+      }
+      scheduleWake();
     }
   }
 
@@ -94,42 +105,57 @@ final class SimulatedHeartbeat implements PeerTable.Output {
 
   @Override
   public void observed(Observation observation) {
-    Machine peer = world.machine(observation.peer());
-    if (observation instanceof Observation.Alive
-        || observation instanceof Observation.Leaving
-        || observation instanceof Observation.Suspected) {
-      latest.put(peer.name, observation);
-    }
-    machine.speaker.heartbeatChanged(peer);
+    machine.speaker.health.detector.postObservation(observation);
   }
 
-  /** Forwards the heartbeat service's latest observation of a node that has a report. */
-  void tell(HealthTracker health, String node) {
-    Observation observation = latest.get(node);
-    if (observation instanceof Observation.Alive alive) {
-      health.record(new NodeEvidence.Heartbeat(node, HeartbeatStatus.HEARD, alive.incarnation()));
-    } else if (observation instanceof Observation.Leaving leaving) {
-      health.record(
-          new NodeEvidence.Heartbeat(node, HeartbeatStatus.LEAVING, leaving.incarnation()));
-    } else if (observation instanceof Observation.Suspected suspected) {
-      boolean silent = suspected.reason() == Suspicion.SILENT;
-      health.record(
-          new NodeEvidence.Heartbeat(
-              node, silent ? HeartbeatStatus.SILENT : HeartbeatStatus.NO_PROCESS, 0));
-    }
+  @Override
+  public InetSocketAddress local() {
+    return machine.address;
   }
 
-  /** The nodes that the cluster's failure detector does not reach. */
-  Set<String> unreachable() {
-    return world.machines.stream()
-        .filter(peer -> peer != machine)
-        .map(peer -> peer.name)
-        .filter(
-            node ->
-                world.now
-                        - Math.max(
-                            startedAt, machine.speaker.gossipAt.getOrDefault(node, startedAt))
-                    > NEVER_HEARD)
-        .collect(Collectors.toSet());
+  @Override
+  public void updatePeers(PeerSet peers) {
+    table.peersChanged(peers, clock());
+    scheduleWake();
   }
+
+  @Override
+  public void withPeers(Consumer<List<PeerView>> viewer) {
+    viewer.accept(table.peers(clock()));
+  }
+
+  @Override
+  public boolean hearsAnyPeer() {
+    return table.hearsAnyPeer(clock());
+  }
+
+  @Override
+  public void updateAddresses(Map<String, InetSocketAddress> byNode) {}
+
+  @Override
+  public void receive(InetSocketAddress peer, byte[] message, PeerMessages.Receiver receiver) {
+    messages.remove(message).accept(machine.speaker);
+  }
+
+  @Override
+  public List<String> membersByAge() {
+    return machine.speaker.membership.byAge().stream().map(it -> it.machine().host()).toList();
+  }
+
+  @Override
+  public List<String> joiningMembers() {
+    return List.of();
+  }
+
+  @Override
+  public Predicate<String> lostMembers() {
+    Membership membership = machine.speaker.membership;
+    Set<String> reachable =
+        membership.reachable().stream().map(Machine::host).collect(Collectors.toSet());
+    return host -> !membership.byAge().isEmpty() && !reachable.contains(host);
+  }
+
+  /** Does nothing, because the model merges clusters by itself. */
+  @Override
+  public void foreignClusterHeard(String host) {}
 }

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 final class SimulatedWire implements AddressWire {
 
   private static final long PROBE = 30 * World.MS;
+  private static final long STAND_IN_PROBE = 50 * World.MS;
 
   /** A node whose kernel has not answered for this long is dead. */
   private static final long SILENCE = 200 * World.MS;
@@ -42,6 +43,7 @@ final class SimulatedWire implements AddressWire {
   private final Set<IpAddress> retiring = new HashSet<>();
   private final Map<String, Long> kernelHeardAt = new HashMap<>();
   private final Map<IpAddress, Integer> series = new HashMap<>();
+  private boolean probesAbsentNodes;
   private Set<IpAddress> newClients = Set.of();
   private List<StandInTarget> standIns = List.of();
 
@@ -150,7 +152,12 @@ final class SimulatedWire implements AddressWire {
   }
 
   /** Probes the kernels of the nodes for which this one stands in. */
-  void probeAbsentNodes(Consumer<NodeEvidence> health) {
+  private void probeAbsentNodes() {
+    probesAbsentNodes = !standIns.isEmpty();
+    if (probesAbsentNodes) {
+      machine.later(STAND_IN_PROBE, this::probeAbsentNodes);
+    }
+    Consumer<NodeEvidence> health = machine.speaker.health::record;
     kernelHeardAt.keySet().retainAll(standIns.stream().map(StandInTarget::node).toList());
     for (StandInTarget target : standIns) {
       String node = target.node();
@@ -195,6 +202,9 @@ final class SimulatedWire implements AddressWire {
   @Override
   public void standIn(Collection<StandInTarget> targets) {
     standIns = List.copyOf(targets);
+    if (!probesAbsentNodes && !standIns.isEmpty()) {
+      probeAbsentNodes();
+    }
   }
 
   @Override

@@ -606,7 +606,14 @@ class SimulationTest {
   record Outcome(World world, Checks checks) {}
 
   static Outcome simulate(long seed, Bug bug) {
-    World world = new World(seed, 2 + Math.floorMod(seed, 4), 4, bug);
+    World world =
+        new World(
+            seed,
+            2 + Math.floorMod(seed, 4),
+            4,
+            Math.floorMod(seed, 7) < 4 ? World.DEFAULTS : World.IMMEDIATE,
+            true,
+            bug);
     world.standIns = Math.floorMod(seed, 5) != 0;
     world.lease.server = Math.floorMod(seed, 3) == 0 ? null : world.machines.get(0);
     Checks checks = new Checks(world);

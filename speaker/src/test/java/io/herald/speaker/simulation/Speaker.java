@@ -6,21 +6,18 @@ import io.herald.announcer.ControllerCommand.ClaimsReceived;
 import io.herald.announcer.ControllerCommand.HealthChanged;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.PauseRecovery;
-import io.herald.health.HealthTracker;
-import io.herald.health.NodeEvidence;
 import io.herald.health.NodeHealthView;
-import io.herald.health.liveness.KubeletResult;
-import io.herald.health.liveness.NodeStates;
-import io.herald.health.probe.KubeletProbes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Claim;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
-import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
+import io.herald.speaker.adapters.OwnReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,70 +25,71 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One actor system. It connects the real {@link HealthTracker} and {@link AnnouncementCore} as the
- * guardian does, and replicates the plan and the reports by gossip.
+ * One actor system. It connects the real cores as the guardian does, and replicates the plan by
+ * gossip.
  */
-public final class Speaker implements KubeletProbes {
+public final class Speaker {
 
   private static final long TICK = AnnouncementCore.TICK.toNanos();
-  private static final long STAND_IN_PROBE = 50 * World.MS;
-
-  /** After this time without gossip, the cluster considers a speaker unreachable. */
-  private static final long UNREACHABLE = 3000 * World.MS;
-
-  /** A speaker's report: its process, the state of its interface, and when it was written. */
-  record Report(long incarnation, boolean carrier, Optional<NodeRulesStatus> nodeRules, long at) {}
 
   public final Machine machine;
-  final SimulatedActors actors;
-  final Allocator allocator;
-  final Map<String, Long> gossipAt = new HashMap<>();
+  public final MemberId memberId;
+  public final Replica replica;
+  public final Membership membership;
   public boolean leaving;
+  final SimulatedActors actors;
+  final SimulatedHealth health;
+  final Allocator allocator;
 
   private final World world;
-  private final HealthTracker health;
-  private final Map<String, Report> known = new TreeMap<>();
+  private final List<Remoting> connections;
   private final Map<IpAddress, Claim> lastHeard = new TreeMap<>();
-  private Map<String, SpeakerReport> reports = Map.of();
   private Set<String> connected = Set.of();
-  private Plan plan = Plan.EMPTY;
   private Plan firstPlan = Plan.EMPTY;
-  private NodeView view = NodeView.EMPTY;
   private boolean shardStarted;
 
   Speaker(Machine machine) {
     this.machine = machine;
     world = machine.world;
+    memberId = new MemberId(machine.hostPort() + "#" + world.random.nextLong(1, Long.MAX_VALUE));
+    connections = world.machines.stream().map(to -> new Remoting(this, to)).toList();
+    replica = new Replica(this);
+    membership = new Membership(this);
     allocator = new Allocator(this);
     actors = new SimulatedActors(this, this::onShardStarted);
-    health =
-        new HealthTracker(
-            new NodeStates(machine.name, world.standIns, () -> world.now),
-            this,
-            this::record,
-            this::onHealth);
+    health = new SimulatedHealth(this);
   }
 
-  private void onHealth(NodeHealthView next) {
-    view = next.view();
-    tell(new HealthChanged(withBug(next)));
-    world.publish(observer -> observer.viewChanged(this, view));
+  /** Continues with what an earlier process stored. Its plan counts once this one has joined. */
+  void restore(Speaker earlier, Plan stored) {
+    replica.merge(earlier.replica.registers());
+    later(Machine.JOINS, () -> adopt(stored));
+  }
+
+  void start() {
+    world.publish(observer -> observer.speakerStarted(this));
+    health.start();
+    tell(new ControllerCommand.Resume(plan()));
+    machine.cluster.listen(this::onPlan, this::onReports);
+    world.machines.forEach(peer -> replica.follow(Replica.reportOf(peer), any -> updateReports()));
+    membership.onChange(this::updateConnected);
+    linksChanged();
+    later(Machine.JOINS, membership::join);
+    later(world.random.nextInt((int) TICK), this::tick);
   }
 
   /** Returns what this speaker believes about the other nodes. */
   public NodeView view() {
-    return view;
+    return machine.cluster.nodes();
   }
 
   /** Publishes the report again, because {@link Machine#nodeRules} has changed. */
   public void refreshReport() {
-    later(0, this::gossip);
+    health.toReport.post(OwnReport.Event.REFRESH);
   }
 
   /** Passes a message to the announcement controller. */
@@ -99,36 +97,24 @@ public final class Speaker implements KubeletProbes {
     tell(command);
   }
 
-  /** Continues with what an earlier actor system of this process knew. */
-  void resume(Speaker earlier) {
-    known.putAll(earlier.known);
-    plan = earlier.plan;
-    tell(new ControllerCommand.Resume(plan));
-  }
-
-  /** Continues with what an earlier process stored. Its plan counts once this one has joined. */
-  void restore(Speaker earlier) {
-    known.putAll(earlier.known);
-    later(Machine.JOINS, () -> adopt(earlier.plan));
-  }
-
-  void start() {
-    world.publish(observer -> observer.speakerStarted(this));
-    record(new NodeEvidence.Watched(others().map(peer -> peer.name).collect(Collectors.toSet())));
-    linksChanged();
-    later(world.random.nextInt((int) TICK), this::tick);
-    later(STAND_IN_PROBE, this::probeAbsentNodes);
+  /** Sends a message through the cluster. */
+  void send(Machine to, Consumer<Speaker> message) {
+    connections.get(to.index).send(message);
   }
 
   /** Runs an action after {@code delay}, unless the process or its actor system is gone by then. */
   public void later(long delay, Runnable action) {
-    machine.later(
-        delay,
-        () -> {
-          if (machine.speaker == this) {
-            action.run();
-          }
-        });
+    world.after(delay, () -> whenAwake(action));
+  }
+
+  private void whenAwake(Runnable action) {
+    if (machine.running && machine.speaker == this) {
+      if (machine.isStalled()) {
+        machine.whenAwake(() -> whenAwake(action));
+      } else {
+        action.run();
+      }
+    }
   }
 
   Stream<Machine> others() {
@@ -136,12 +122,12 @@ public final class Speaker implements KubeletProbes {
   }
 
   public Plan plan() {
-    return plan;
+    return machine.cluster.plan();
   }
 
   /** Returns a copy of the reports that have reached this speaker, by node name. */
   public Map<String, SpeakerReport> reports() {
-    return new TreeMap<>(reports);
+    return new TreeMap<>(machine.cluster.speakers());
   }
 
   /** Returns this node's claim on an address, while it answers for it. */
@@ -156,9 +142,7 @@ public final class Speaker implements KubeletProbes {
   private void tick() {
     later(TICK, this::tick);
     allocator.tick();
-    health.record(new NodeEvidence.Unreachable(machine.peers.unreachable()));
-    health.tick();
-    updateConnected();
+    membership.update();
     gossip();
     if (world.bug == Bug.CLAIMS_NEVER_EXPIRE) {
       tell(new ClaimsReceived(List.copyOf(lastHeard.values()), false));
@@ -169,38 +153,30 @@ public final class Speaker implements KubeletProbes {
 
   // ---- health
 
-  void record(NodeEvidence evidence) {
-    later(0, () -> health.record(evidence));
+  void onHealth(NodeHealthView next) {
+    noteChanges(view(), next.view());
+    tell(new HealthChanged(withBug(next)));
+    machine.cluster.updateNodes(next.view());
+    world.publish(observer -> observer.viewChanged(this, next.view()));
   }
 
-  /** Forwards the heartbeat service's observation of a peer, once a report identifies that peer. */
-  void heartbeatChanged(Machine peer) {
-    if (known.containsKey(peer.name)) {
-      machine.peers.tell(health, peer.name);
+  private void noteChanges(NodeView before, NodeView after) {
+    for (Machine peer : world.machines) {
+      NodeStatus status = after.entry(peer.name).status();
+      if (status != before.entry(peer.name).status()) {
+        world.note(machine.name, "sees " + peer + " as " + status);
+      }
+      NodeFailure failure = after.failures().get(peer.name);
+      if (failure != null && !before.failures().containsKey(peer.name)) {
+        world.note(machine.name, "sees that " + peer + " fails a check: " + failure.describe());
+      }
     }
   }
 
-  private void probeAbsentNodes() {
-    later(STAND_IN_PROBE, this::probeAbsentNodes);
-    machine.wire.probeAbsentNodes(this::record);
-  }
-
-  @Override
-  public CompletionStage<Boolean> listens(SpeakerReport node) {
-    Machine peer = world.machine(node.node());
-    return CompletableFuture.completedStage(
-        world.bug != Bug.KUBELETS_ARE_NOT_ASKED
-            && world.connected(machine, peer)
-            && peer.forwards());
-  }
-
-  /** The kubelet check has tests of its own, and always passes here. */
-  @Override
-  public CompletionStage<KubeletResult> probe(SpeakerReport node) {
-    return CompletableFuture.completedStage(KubeletResult.ANSWERS);
-  }
-
   private NodeHealthView withBug(NodeHealthView right) {
+    if (world.bug != Bug.STANDS_IN_AFTER_A_BOOT && world.bug != Bug.DEAD_NODE_COUNTS_AS_UP) {
+      return right;
+    }
     NodeView view = right.view();
     Map<String, NodeView.Entry> entries = new HashMap<>(view.nodes());
     for (String node : view.down()) {
@@ -222,56 +198,64 @@ public final class Speaker implements KubeletProbes {
 
   void linksChanged() {
     tell(new ControllerCommand.LinksChanged(machine.links(machine.carrier)));
-    gossip();
+    boolean reported = machine.carrier || world.bug == Bug.CARRIER_IS_NOT_REPORTED;
+    health.toReport.post(new OwnReport.LinksChanged(machine.links(reported)));
   }
 
-  private void gossip() {
-    known.put(
-        machine.name,
-        new Report(machine.incarnation, machine.carrier, machine.nodeRules.get(), world.now));
-    updateReports();
-    Map<String, Report> sent = Map.copyOf(known);
-    Plan newest = plan;
-    others()
-        .forEach(
-            peer ->
-                world.tell(machine, peer, receiver -> receiver.onGossip(machine, sent, newest)));
-  }
-
-  private void onGossip(Machine from, Map<String, Report> theirs, Plan theirPlan) {
-    gossipAt.put(from.name, world.now);
-    theirs.forEach((node, report) -> known.merge(node, report, (a, b) -> a.at() >= b.at() ? a : b));
-    updateReports();
-    updateConnected();
-    adopt(theirPlan);
+  void gossip() {
+    var registers = replica.registers();
+    Plan newest = plan();
+    for (Machine peer : world.machines) {
+      if (peer != machine) {
+        send(
+            peer,
+            receiver -> {
+              receiver.membership.heard(machine);
+              receiver.replica.onGossip(machine, registers);
+              receiver.accept(newest);
+            });
+      }
+    }
   }
 
   private void updateReports() {
     Map<String, SpeakerReport> next = new TreeMap<>();
-    known.forEach((node, report) -> next.put(node, world.machine(node).report(report)));
-    if (!next.equals(reports)) {
-      reports = next;
-      health.record(new NodeEvidence.Reports(next));
-      tell(new ControllerCommand.ReportsChanged(next));
-      world.publish(observer -> observer.reportsChanged(this, next));
-      others().forEach(this::heartbeatChanged);
+    world.machines.forEach(
+        peer -> replica.read(Replica.reportOf(peer)).ifPresent(it -> next.put(peer.name, it)));
+    if (!next.equals(machine.cluster.speakers())) {
+      machine.cluster.updateSpeakers(next);
     }
   }
 
+  private void onReports(Map<String, SpeakerReport> reports) {
+    tell(new ControllerCommand.ReportsChanged(reports));
+    health.onReports(reports);
+    world.publish(observer -> observer.reportsChanged(this, reports));
+  }
+
+  private void onPlan(Plan plan) {
+    tell(new ControllerCommand.PlanChanged(plan));
+    health.onPlan(plan);
+    world.publish(observer -> observer.planChanged(this, plan));
+  }
+
   private void updateConnected() {
-    Set<String> next =
-        others()
-            .filter(
-                peer -> world.now - gossipAt.getOrDefault(peer.name, -UNREACHABLE) < UNREACHABLE)
-            .map(Machine::hostPort)
-            .collect(Collectors.toSet());
+    Set<String> next = new TreeSet<>();
+    membership.reachable().forEach(peer -> next.add(peer.hostPort()));
     if (!next.equals(connected)) {
       connected = next;
       tell(new ControllerCommand.Connected(next));
     }
   }
 
+  /** Writes a plan to the replicated data. */
   public void adopt(Plan next) {
+    accept(next);
+    gossip();
+  }
+
+  private void accept(Plan next) {
+    Plan plan = plan();
     if (firstPlan.version().equals(PlanVersion.NONE) && !next.version().equals(PlanVersion.NONE)) {
       firstPlan = next;
       openTakeoverGate();
@@ -289,14 +273,13 @@ public final class Speaker implements KubeletProbes {
                             old,
                             world.now)));
       }
-      plan = next;
-      tell(new ControllerCommand.PlanChanged(next));
-      world.publish(observer -> observer.planChanged(this, next));
+      machine.cluster.updatePlan(next);
     }
   }
 
   private void onShardStarted() {
     shardStarted = true;
+    health.toReport.post(OwnReport.Event.SHARD_STARTED);
     openTakeoverGate();
   }
 
@@ -338,7 +321,10 @@ public final class Speaker implements KubeletProbes {
   public void leave() {
     leaving = true;
     machine.peers.leaving(true);
-    tell(new ControllerCommand.Drain(new Mailbox<>(machine.host(), done -> {})));
+    tell(
+        new ControllerCommand.Drain(
+            new Mailbox<>(
+                machine.host(), done -> health.toReport.post(OwnReport.Event.HANDED_OVER))));
   }
 
   /** Replaces the pod, while the node stays up. */

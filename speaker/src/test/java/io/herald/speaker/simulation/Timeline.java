@@ -8,12 +8,20 @@ import java.util.stream.Collectors;
 public final class Timeline {
   private static final int KEPT = 120;
 
-  private record Line(long nanos, String who, String what) {}
+  private record Line(long nanos, String who, String what) {
+    @Override
+    public String toString() {
+      return "%10.3f s  %-8s %s".formatted(nanos / 1e9, who, what);
+    }
+  }
 
   private final Deque<Line> lines = new ArrayDeque<>();
 
   void add(long nanos, String who, String what) {
     lines.add(new Line(nanos, who, what));
+    if (Trace.ON) {
+      Trace.print(lines.getLast().toString());
+    }
     if (lines.size() > KEPT) {
       lines.remove();
     }
@@ -21,8 +29,6 @@ public final class Timeline {
 
   @Override
   public String toString() {
-    return lines.stream()
-        .map(line -> "%10.3f s  %-8s %s".formatted(line.nanos / 1e9, line.who, line.what))
-        .collect(Collectors.joining("\n"));
+    return lines.stream().map(Line::toString).collect(Collectors.joining("\n"));
   }
 }

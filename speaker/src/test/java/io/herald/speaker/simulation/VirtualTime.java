@@ -34,7 +34,10 @@ public class VirtualTime {
   }
 
   public void run(long nanos) {
-    long end = now + nanos;
+    Trace.simulating(() -> runUntil(now + nanos));
+  }
+
+  private void runUntil(long end) {
     while (!events.isEmpty() && events.peek().at <= end) {
       Event event = events.poll();
       now = event.at;

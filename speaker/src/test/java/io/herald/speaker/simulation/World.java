@@ -7,11 +7,10 @@ import io.herald.speaker.settings.Settings;
 import io.herald.speaker.settings.SettingsLoader;
 import io.herald.speaker.simulation.kubernetes.Kubernetes;
 import io.herald.speaker.simulation.traffic.Traffic;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,18 +19,17 @@ import java.util.stream.IntStream;
 
 /** Nodes, and the network between them. */
 public final class World extends VirtualTime {
-  /** How long messages between actors are still lost after a partition has healed. */
-  private static final long RECONNECT = 700 * MS;
-
   /** A partition that lasts longer than this leaves two separate clusters. */
   static final long REMOVED = 8_000 * MS;
 
   /** The time that two clusters need to merge. Until then they exchange only heartbeats. */
   private static final long MERGE = 6_000 * MS;
 
-  private static final Settings DEFAULTS = settings(Map.of());
-  private static final Settings WITH_NODE_RULES =
-      settings(Map.of("herald.node-rules.enabled", "true"));
+  static final Settings DEFAULTS = settings(Map.of());
+  static final Settings WITH_NODE_RULES = settings(Map.of("herald.node-rules.enabled", "true"));
+
+  /** The settings with which no takeover waits for proof. */
+  static final Settings IMMEDIATE = settings(Map.of("herald.liveness.takeover-delay", "0s"));
 
   final Bug bug;
   public final List<Machine> machines = new ArrayList<>();
@@ -40,11 +38,19 @@ public final class World extends VirtualTime {
   public final Kubernetes kubernetes;
   public final Traffic traffic;
 
-  /** The shipped default settings, with the node rules on or off. */
+  /** The speakers' settings, which the real loader has read from the shipped defaults. */
   public final Settings settings;
 
   public final boolean nodeRules;
-  final HeartbeatSettings heartbeats = HeartbeatSettings.DEFAULTS;
+
+  /** Whether the speakers communicate on a network of their own, and not on the LAN. */
+  public final boolean twoNetworks;
+
+  final HeartbeatSettings heartbeats;
+
+  /** The number of writes to the replicated data. */
+  long writes;
+
   final Lease lease = new Lease(this);
   final Epochs epochs = new Epochs(this);
   final boolean[][] cut;
@@ -55,6 +61,7 @@ public final class World extends VirtualTime {
    */
   final boolean[][] lanCut;
 
+  private final Map<InetSocketAddress, Machine> byAddress = new HashMap<>();
   private final long[][] cutSince;
   private final long[][] connectedFrom;
   private final List<Observer> observers = new ArrayList<>();
@@ -62,24 +69,31 @@ public final class World extends VirtualTime {
   double loss;
 
   /** The setting that lets speakers answer for a speaker that is away. */
-  boolean standIns = true;
+  boolean standIns;
 
   /** The probability that the allocator moves an address in each round, as an operator would. */
   double moves;
 
   /** Creates machines whose speakers start within half a second. */
   public World(long seed, int nodes, boolean nodeRules) {
-    this(seed, nodes, 0, nodeRules, Bug.NONE);
+    this(seed, nodes, 0, nodeRules ? WITH_NODE_RULES : DEFAULTS, false, Bug.NONE);
   }
 
+  /** Creates a world in which every suspicion causes a takeover. */
   World(long seed, int nodes, int addressCount, Bug bug) {
-    this(seed, nodes, addressCount, false, bug);
+    this(seed, nodes, addressCount, IMMEDIATE, true, bug);
   }
 
-  private World(long seed, int nodes, int addressCount, boolean nodeRules, Bug bug) {
+  World(long seed, int nodes, int addressCount, Settings settings, boolean twoNetworks, Bug bug) {
     super(seed);
-    this.nodeRules = nodeRules;
-    settings = nodeRules ? WITH_NODE_RULES : DEFAULTS;
+    this.settings = settings;
+    nodeRules = settings.nodeRules().enabled();
+    this.twoNetworks = twoNetworks;
+    var liveness = settings.liveness();
+    heartbeats =
+        new HeartbeatSettings(
+            liveness.heartbeatInterval(), liveness.heartbeatDeadline(), liveness.stalledDeadline());
+    standIns = settings.announcing().standIn();
     this.bug = bug;
     cut = new boolean[nodes][nodes];
     lanCut = new boolean[nodes][nodes];
@@ -89,8 +103,9 @@ public final class World extends VirtualTime {
       addresses.add(IpAddress.parse("192.168.1." + (210 + i)));
     }
     for (int i = 0; i < nodes; i++) {
-      machines.add(new Machine(this, i, socketAddress(i)));
+      machines.add(new Machine(this, i));
     }
+    machines.forEach(machine -> byAddress.put(machine.address, machine));
     services = new Services(machines, addresses);
     kubernetes = new Kubernetes(this);
     traffic = new Traffic(this);
@@ -116,22 +131,13 @@ public final class World extends VirtualTime {
     observers.forEach(event);
   }
 
-  private static InetSocketAddress socketAddress(int node) {
-    try {
-      return new InetSocketAddress(
-          InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) (node + 1)}), 7946);
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   // ---- the network
 
   /** Cuts or restores one direction, on the LAN as well. */
   void setCut(int from, int to, boolean isCut) {
     if (cut[from][to] && !isCut) {
       boolean removed = now - cutSince[from][to] > REMOVED;
-      connectedFrom[from][to] = now + (removed ? MERGE : RECONNECT);
+      connectedFrom[from][to] = now + (removed ? MERGE : 0);
     } else if (!cut[from][to] && isCut) {
       cutSince[from][to] = now;
     }
@@ -247,19 +253,9 @@ public final class World extends VirtualTime {
         });
   }
 
-  /** Sends a message through the cluster, which loses it while the two are not connected. */
+  /** Sends a message through the cluster. See {@link Remoting}. */
   public void tell(Machine from, Machine to, Consumer<Speaker> message) {
-    if (!connected(from, to) || !settled(from, to)) {
-      return;
-    }
-    Speaker receiver = to.speaker;
-    after(
-        MS + random.nextInt((int) (4 * MS)),
-        () -> {
-          if (to.running && to.speaker == receiver && connected(from, to)) {
-            to.whenAwake(() -> message.accept(to.speaker));
-          }
-        });
+    from.speaker.send(to, message);
   }
 
   /** Whether the cluster carries messages between two machines, if frames pass. */
@@ -270,20 +266,10 @@ public final class World extends VirtualTime {
         && now >= connectedFrom[other.index][one.index];
   }
 
-  /**
-   * Sends a message over the heartbeat sockets. The message may be lost, and does not need the
-   * cluster.
-   */
-  void note(Machine from, Machine to, Consumer<Speaker> message) {
+  /** Sends a datagram to the process on another machine. */
+  void datagram(Machine from, Machine to, Runnable received) {
     if (!lost(from, to) && to.running) {
-      long incarnation = to.incarnation;
-      after(
-          delay(),
-          () -> {
-            if (to.running && to.incarnation == incarnation) {
-              to.whenAwake(() -> message.accept(to.speaker));
-            }
-          });
+      to.later(delay(), received);
     }
   }
 
@@ -300,7 +286,7 @@ public final class World extends VirtualTime {
   }
 
   Machine machine(InetSocketAddress address) {
-    return machines.stream().filter(m -> m.address.equals(address)).findFirst().orElseThrow();
+    return byAddress.get(address);
   }
 
   public Machine machineAt(String host) {
