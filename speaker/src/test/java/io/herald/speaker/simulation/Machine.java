@@ -8,6 +8,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.NodeRulesStatus;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -353,6 +354,10 @@ public final class Machine {
   /** Returns whether traffic that is sent to this node is delivered, with or without a speaker. */
   boolean forwards() {
     return isOnline() && carrier && hasBooted();
+  }
+
+  Duration uptime() {
+    return boots == 0 ? Duration.ofDays(1) : Duration.ofNanos(world.now - forwardsFrom + BOOT);
   }
 
   boolean hasBooted() {

@@ -2,6 +2,7 @@ package io.herald.speaker.simulation;
 
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.health.FailureDetectorCore;
+import io.herald.health.NodeChecks;
 import io.herald.health.NodeEvidence;
 import io.herald.health.NodeFailureDetector;
 import io.herald.health.deadnodes.DeadNodes;
@@ -37,6 +38,7 @@ final class SimulatedHealth implements DeadNodesCore.Peers {
   private final World world;
   private final OwnReportCore report;
   private final DeadNodesCore vote;
+  private final SimulatedChecks checks;
   private final SimulatedInbox<NodeFailureDetector.Command> toDetector;
   private final SimulatedInbox<DeadNodeCommand> toVote;
   private NodeView published = NodeView.EMPTY;
@@ -56,6 +58,7 @@ final class SimulatedHealth implements DeadNodesCore.Peers {
         new FailureDetectorCore(toDetector, states, machine.peers, probes, probes, this::publish);
     vote = newVote(probes);
     report = newReport();
+    checks = new SimulatedChecks(speaker, this, probes);
   }
 
   private DeadNodesCore newVote(SimulatedProbes probes) {
@@ -128,16 +131,19 @@ final class SimulatedHealth implements DeadNodesCore.Peers {
 
   void onPlan(Plan plan) {
     toDetector.post(new NodeFailureDetector.PlanChanged(plan));
+    checks.inbox.post(new NodeChecks.PlanChanged(plan));
   }
 
   void onReports(Map<String, SpeakerReport> reports) {
     toDetector.post(new NodeFailureDetector.ReportsChanged(reports));
+    checks.inbox.post(new NodeChecks.ReportsChanged(reports));
   }
 
   private void publish(NodeView view) {
     if (!view.equals(published)) {
       published = view;
       toVote.post(new DeadNodesCore.ViewPublished(view));
+      checks.inbox.post(new NodeChecks.NodesChanged(view));
     }
   }
 

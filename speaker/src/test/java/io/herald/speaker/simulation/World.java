@@ -274,10 +274,11 @@ public final class World extends VirtualTime {
   }
 
   private boolean lost(Machine from, Machine to) {
-    return !from.isOnline()
-        || !to.isOnline()
-        || cut[from.index][to.index]
-        || random.nextDouble() < loss;
+    return !from.isOnline() || !to.isOnline() || cut[from.index][to.index] || losesFrame();
+  }
+
+  boolean losesFrame() {
+    return loss > 0 && random.nextDouble() < loss;
   }
 
   private long delay() {
