@@ -58,10 +58,10 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * <p><b>When its node dies,</b> the other electors see that the node's heartbeats have stopped, and
  * the next oldest speaker contends. That speaker starts a new actor as soon as the Lease has missed
- * a renewal, and acquires the Lease when it expires. No state is handed over: the new actor reads
- * the Services' statuses and the replicated plan, and registers with the receptionist, where each
- * speaker's {@link AllocatorRelay} finds it. Failover of the addresses does not wait for any of
- * this, because every speaker has a copy of the plan.
+ * a renewal, or at once if only the speaker has stopped, and acquires the Lease when it expires. No
+ * state is handed over: the new actor reads the Services' statuses and the replicated plan, and
+ * registers with the receptionist, where each speaker's {@link AllocatorRelay} finds it. Failover
+ * of the addresses does not wait for any of this, because every speaker has a copy of the plan.
  *
  * <p><b>Without the Lease,</b> the actor still chooses owners, standbys and BGP routes, which needs
  * no write to the API server. So addresses follow their pods even while writes fail, and only new
@@ -93,6 +93,7 @@ final class AllocatorActor implements AllocatorEnvironment {
   }
 
   private final ActorContext<AllocatorCommand> context;
+  private final ActorRef<AllocatorCommand> listing;
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
   private final ActorRef<RoutingActor.Command> routing;
   private final ActorRef<NodeRulesCore.Command> nodeRules;
@@ -105,6 +106,7 @@ final class AllocatorActor implements AllocatorEnvironment {
   private AllocatorActor(
       ActorContext<AllocatorCommand> context, AllocatorSettings settings, KubernetesApi api) {
     this.context = context;
+    listing = spawn(AllocatorListing.create(context.getSelf()), "listing");
     ActorSystem<?> system = context.getSystem();
     ActorRef<AllocatorCommand> self = context.getSelf();
 
@@ -135,9 +137,12 @@ final class AllocatorActor implements AllocatorEnvironment {
     NodeFeed.of(context.getSystem())
         .subscribe(context.messageAdapter(NodeView.class, NodeHealthChanged::new));
     core.start();
-    tellReceptionist(Receptionist.register(AllocatorRelay.ACTING, context.getSelf()));
-    tellReceptionist(
-        Receptionist.subscribe(ProbeRequest.PROBERS, context.spawn(relayProbers(), "probers")));
+    listing.tell(AllocatorListing.Change.ACTING);
+    var onProbers = context.messageAdapter(Receptionist.Listing.class, ProbersListed::new);
+    context
+        .getSystem()
+        .receptionist()
+        .tell(Receptionist.subscribe(ProbeRequest.PROBERS, onProbers));
     return Behaviors.receive(AllocatorCommand.class)
         .onMessage(ProbersListed.class, this::onProbersListed)
         .onMessageEquals(AllocatorSupervisor.Heartbeat.REQUESTED, () -> run(health::heartbeat))
@@ -163,11 +168,8 @@ final class AllocatorActor implements AllocatorEnvironment {
 
   @Override
   public void listAsHolder(boolean holdsLease) {
-    ActorRef<AllocatorCommand> self = context.getSelf();
-    tellReceptionist(
-        holdsLease
-            ? Receptionist.deregister(AllocatorRelay.WITHOUT_LEASE, self)
-            : Receptionist.register(AllocatorRelay.WITHOUT_LEASE, self));
+    listing.tell(
+        holdsLease ? AllocatorListing.Change.HAS_LEASE : AllocatorListing.Change.LACKS_LEASE);
   }
 
   @Override
@@ -232,24 +234,6 @@ final class AllocatorActor implements AllocatorEnvironment {
   @Override
   public PassCheck newCheck() {
     return PassSchedule.loggingCheck();
-  }
-
-  /**
-   * Returns a child actor that forwards the receptionist's listings to this actor. This actor
-   * cannot subscribe itself, because the receptionist refuses a subscriber that is also registered
-   * with it.
-   */
-  private Behavior<Receptionist.Listing> relayProbers() {
-    ActorRef<AllocatorCommand> self = context.getSelf();
-    return Behaviors.receiveMessage(
-        listing -> {
-          self.tell(new ProbersListed(listing));
-          return Behaviors.same();
-        });
-  }
-
-  private void tellReceptionist(Receptionist.Command command) {
-    context.getSystem().receptionist().tell(command);
   }
 
   /**

@@ -10,6 +10,7 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.supervision.FailureInterceptor;
 import io.herald.model.api.AllocatorLease;
@@ -26,8 +27,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The child runs while the Lease is held. It also runs without the Lease if no other live
  * speaker plans, and the Lease is <em>uncontested</em>: it can be read, and is free or has missed a
- * renewal, which takes 2.6 s to see. Choosing owners needs no write to the API server, so it must
- * not have to wait for one.
+ * renewal, which takes 2.6 s to see, or its holder is among the {@linkplain
+ * Election#stoppedSpeakers stopped speakers}. Choosing owners needs no write to the API server, so
+ * it must not have to wait for one.
  *
  * <p>If the child or any of its own children fails, the supervisor releases the Lease and starts
  * over after a back-off between {@link #MIN_BACKOFF} and {@link #MAX_BACKOFF}. Only the plan and
@@ -118,6 +120,7 @@ final class AllocatorSupervisor {
     opened
         .lease()
         .contend(
+            Election.stoppedSpeakers(NodeFeed.of(context.getSystem()).current()),
             new AllocatorLease.Listener() {
               @Override
               public void onAcquired(long term) {

@@ -1,5 +1,7 @@
 package io.herald.allocator;
 
+import io.herald.model.nodes.HeartbeatStatus;
+import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +86,15 @@ public final class Election {
         .or(() -> planners.stream().findFirst())
         .filter(winner -> !winner.equals(self))
         .isPresent();
+  }
+
+  /**
+   * Returns the nodes whose speakers hang or have ended while their kernels answer. If one of them
+   * holds the Lease, its successor plans without waiting for a missed renewal. A node that is
+   * silent altogether does not count, because it may be planning on the other side of a partition.
+   */
+  public static Set<String> stoppedSpeakers(NodeView nodes) {
+    return nodes.names(entry -> entry.heartbeat() == HeartbeatStatus.NO_PROCESS);
   }
 
   private static <M> List<M> alive(List<Candidate<M>> byAge) {

@@ -18,10 +18,13 @@ import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.replication.Members;
 import io.herald.actors.replication.TrustSetup;
+import io.herald.model.api.KubernetesApi;
 import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * An actor on every speaker that starts an {@link AllocatorSupervisor} while {@link Election} says
  * that this speaker should contend for the Lease, and stops it otherwise. A speaker whose allocator
  * keeps failing or is stuck stops contending for {@link #STEP_DOWN_TIME}, so that another one takes
- * over. So does one whose TCP connections are blocked; see {@link BlockedMesh}.
+ * over. So does one whose TCP connections are blocked; see {@link BlockedMesh}. An allocator that
+ * stays stuck never stops, so its speaker does not contend again; see {@link StuckAllocator}.
  */
 public final class Elector {
 
@@ -72,6 +76,12 @@ public final class Elector {
   private @Nullable ActorRef<AllocatorCommand> supervisor;
   private boolean stopping;
   private int startCount;
+
+  /** Whether the supervisor was told to stop because its allocator keeps failing or is stuck. */
+  private boolean dismissed;
+
+  /** The supervisor's latest connection to the API server. The supervisor's thread sets it. */
+  private final AtomicReference<@Nullable KubernetesApi> connection = new AtomicReference<>();
 
   private Elector(
       ActorContext<Command> context,
@@ -151,10 +161,11 @@ public final class Elector {
       idleSince = now;
     }
     long live = byAge.stream().filter(member -> !member.lost()).count();
-    if (supervisor != null && !stopping && ports.health().shouldStepDown() && live > 1) {
+    if (supervisor != null && !dismissed && ports.health().shouldStepDown() && live > 1) {
       log.warn(
           "this speaker's allocator keeps failing or is stuck: leaving the Lease to other speakers for a minute");
       steppedDownUntil = now + STEP_DOWN_TIME.toNanos();
+      dismiss(supervisor);
     }
     Address self = cluster.selfMember().address();
     if (blockedMesh.shouldStepDown(
@@ -204,11 +215,35 @@ public final class Elector {
         .toList();
   }
 
+  /** Stops the supervisor, and lets another speaker take over without waiting for that. */
+  private void dismiss(ActorRef<AllocatorCommand> failed) {
+    dismissed = true;
+    stopping = true;
+    context.stop(failed);
+    StuckAllocator.stopDescendants(context.getSystem(), failed);
+    Optional.ofNullable(connection.getAndSet(null)).ifPresent(StuckAllocator::disconnect);
+    ports.status().accept(AllocatorStatus.ELSEWHERE);
+  }
+
+  /** Opens a connection for the supervisor, on the supervisor's thread. */
+  private KubernetesApi connect() {
+    KubernetesApi api = ports.api().get();
+    connection.set(api);
+    return api;
+  }
+
   private void startSupervisor() {
     ports.health().recordStart();
+    AllocatorPorts own =
+        new AllocatorPorts(
+            this::connect,
+            ports.status(),
+            ports.health(),
+            ports.proxies(),
+            ports.expectedSpeakers());
     ActorRef<AllocatorCommand> next =
         context.spawn(
-            AllocatorSupervisor.create(settings, ports),
+            AllocatorSupervisor.create(settings, own),
             "allocator-" + ++startCount,
             DispatcherSelector.blocking());
     context.watchWith(next, Event.STOPPED);
@@ -229,6 +264,8 @@ public final class Elector {
     ports.health().recordStop();
     supervisor = null;
     stopping = false;
+    dismissed = false;
+    connection.set(null);
     return reconcile();
   }
 }

@@ -2,8 +2,12 @@ package io.herald.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.model.nodes.HeartbeatStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +71,15 @@ class ElectionTest {
                 !self.startsWith("-")
                     && !Election.hasCompetitor(self, members(byAge), acting(acting)))
         .isEqualTo(words(expected));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NO_PROCESS, a", "SILENT, ''", "HEARD, ''", "UNKNOWN, ''"})
+  void stoppedSpeakers_excludeANodeThatMayBeCutOff(HeartbeatStatus heartbeat, String expected) {
+    var entry = new NodeView.Entry(NodeStatus.UNKNOWN, 0, heartbeat, false, false, "192.0.2.1");
+
+    assertThat(Election.stoppedSpeakers(new NodeView(Map.of("a", entry), Set.of("a"), Map.of())))
+        .containsExactlyElementsOf(words(expected));
   }
 
   private static List<Election.Candidate<String>> members(String byAge) {

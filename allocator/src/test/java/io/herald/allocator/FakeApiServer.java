@@ -38,6 +38,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -269,6 +270,12 @@ final class FakeApiServer {
     private @Nullable ClusterListener watcher;
     private boolean closed;
     private long floor;
+    private @Nullable Connection stoppedHolder;
+
+    /** If set, reporting the configuration and closing the connection block until it opens. */
+    volatile @Nullable CountDownLatch blockage;
+
+    volatile boolean hasBlocked;
 
     /** The number of watches that were started. */
     volatile int watches;
@@ -356,7 +363,20 @@ final class FakeApiServer {
       if (failsToReport) {
         throw new IllegalStateException("cannot report");
       }
+      block();
       reported = report;
+    }
+
+    private void block() {
+      CountDownLatch latch = blockage;
+      if (latch != null) {
+        hasBlocked = true;
+        try {
+          latch.await();
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+      }
     }
 
     @Override
@@ -402,9 +422,13 @@ final class FakeApiServer {
     }
 
     @Override
-    public void contend(AllocatorLease.Listener hears) {
+    public void contend(Set<String> stopped, AllocatorLease.Listener hears) {
       synchronized (FakeApiServer.this) {
         listener = hears;
+        stoppedHolder = holder != null && stopped.contains(holder.node) ? holder : null;
+        if (stoppedHolder != null) {
+          thread.execute(hears::onUncontested);
+        }
         contenders.add(this);
         grant();
       }
@@ -430,7 +454,7 @@ final class FakeApiServer {
     @Override
     public boolean isUncontested() {
       synchronized (FakeApiServer.this) {
-        return !seized && (holder == null || holder == this);
+        return !seized && (holder == null || holder == this || holder == stoppedHolder);
       }
     }
 
@@ -444,6 +468,13 @@ final class FakeApiServer {
     @Override
     public void close() {
       callers.add(Thread.currentThread().getName());
+      block();
+      abandon();
+    }
+
+    /** Frees the Lease at once, as if it had expired. */
+    @Override
+    public void abandon() {
       synchronized (FakeApiServer.this) {
         closed = true;
         contenders.remove(this);

@@ -20,6 +20,7 @@ import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * #isUncontested uncontested} as soon as its holder has missed a renewal, which lets an allocator
  * choose owners even while writes fail. If a holder renews the Lease after seeming overdue, it was
  * only slow. From then on, the Lease counts as uncontested only after it has been unchanged for its
- * whole duration.
+ * whole duration. The first renewal is not awaited if the caller knows that the holder has stopped.
  *
  * <p><b>An instance is used once.</b> A process that finds its own identity in the Lease acquires
  * it at once, because its previous run wrote that identity. This is safe only if that run has
@@ -89,9 +90,10 @@ public final class KubernetesLease implements AllocatorLease {
   private final AtomicReference<LeaseState> state =
       new AtomicReference<>(
           new LeaseState.Starting(
-              new Observed(LeaseView.NONE, 0, System.nanoTime(), false, false)));
+              new Observed(LeaseView.NONE, 0, System.nanoTime(), false, false, false)));
 
   private volatile @Nullable Listener listener;
+  private volatile Set<String> stoppedHolders = Set.of();
   private volatile String previousConfigurationSource = "";
   private volatile @Nullable String configurationSource;
 
@@ -115,7 +117,8 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   @Override
-  public void contend(Listener target) {
+  public void contend(Set<String> stopped, Listener target) {
+    stoppedHolders = Set.copyOf(stopped);
     listener = target;
 
     loop.start();
@@ -141,7 +144,7 @@ public final class KubernetesLease implements AllocatorLease {
 
   private static boolean isUncontested(LeaseState state) {
     return state instanceof Holding
-        || (state instanceof Candidate candidate && candidate.observed().uncontested());
+        || (state instanceof Candidate candidate && candidate.observed().seemsUncontested());
   }
 
   @Override
@@ -240,7 +243,7 @@ public final class KubernetesLease implements AllocatorLease {
     }
     return current instanceof Acquiring free
         ? steps.acquire(free, termFloor)
-        : steps.poll((Candidate) current);
+        : steps.poll((Candidate) current, stoppedHolders);
   }
 
   /**
@@ -333,11 +336,7 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  /**
-   * Stops renewing the Lease without releasing it, so that other processes must wait until it
-   * expires. Use this instead of {@link #close} if the server may still apply one of this process's
-   * writes.
-   */
+  @Override
   public void abandon() {
     finish();
     end();

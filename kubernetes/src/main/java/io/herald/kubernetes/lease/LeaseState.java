@@ -1,6 +1,7 @@
 package io.herald.kubernetes.lease;
 
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
+import java.util.Set;
 
 /**
  * The state of one process in the election for the allocator's Lease. All points in time are values
@@ -96,26 +97,43 @@ sealed interface LeaseState {
    * @param lastAnswer when the Lease was last read successfully
    * @param holderIsSlow whether a holder has ever renewed the Lease after its renewal seemed
    *     overdue
-   * @param uncontested whether no other process appears to be renewing the Lease
+   * @param uncontested whether the reads show that no other process is renewing the Lease
+   * @param holderHasStopped whether the Lease is unchanged since the first read, at which it named
+   *     a speaker that seemed to have stopped. A renewal after that does not make the holder slow,
+   *     because it may have been under way when the speaker stopped
    */
   record Observed(
       LeaseView view,
       long highestTerm,
       long lastAnswer,
       boolean holderIsSlow,
-      boolean uncontested) {
+      boolean uncontested,
+      boolean holderHasStopped) {
 
-    Observed after(LeaseRecord record, LeaseSettings settings, long now) {
+    Observed after(LeaseRecord record, Set<String> stopped, LeaseSettings settings, long now) {
       LeaseView next = view.observe(record, now);
       boolean overdue = next.nanosUntilOverdue(settings, now) <= 0;
       boolean expired = next.nanosToWait(settings.identity(), settings.duration(), now) <= 0;
       boolean slow = holderIsSlow || (uncontested && !overdue);
+      boolean hasStopped =
+          view.seen() == null
+              ? stopped.contains(record.holder())
+              : holderHasStopped && next.equals(view);
       return new Observed(
-          next, Math.max(highestTerm, record.transitions()), now, slow, slow ? expired : overdue);
+          next,
+          Math.max(highestTerm, record.transitions()),
+          now,
+          slow,
+          slow ? expired : overdue,
+          hasStopped);
+    }
+
+    boolean seemsUncontested() {
+      return uncontested || holderHasStopped;
     }
 
     Observed outdated() {
-      return new Observed(view, highestTerm, lastAnswer, holderIsSlow, false);
+      return new Observed(view, highestTerm, lastAnswer, holderIsSlow, false, false);
     }
 
     /**

@@ -16,6 +16,7 @@ import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -40,11 +41,11 @@ final class LeaseSteps {
     interval = settings.renewInterval().toMillis();
   }
 
-  Step poll(Candidate state) {
+  Step poll(Candidate state, Set<String> stopped) {
     try {
       Optional<LeaseRecord> found = lease.find(times.timeout());
       LeaseRecord record = found.orElseGet(lease::fresh);
-      Observed observed = state.observed().after(record, settings, System.nanoTime());
+      Observed observed = state.observed().after(record, stopped, settings, System.nanoTime());
       return observed.nanosUntilFree(settings) <= 0
           ? new Step(new Acquiring(observed, record, found.isPresent()), 0)
           : new Step(

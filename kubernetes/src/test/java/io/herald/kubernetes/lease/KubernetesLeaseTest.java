@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -255,6 +256,19 @@ class KubernetesLeaseTest {
 
     putHeldBy("node-b", 2, "2026-11-23T10:00:00.000000Z");
     await().until(() -> listener.losses.equals(List.of("it was taken by node-b")));
+  }
+
+  @Test
+  void holderHasStopped_leaseIsUncontestedAfterOneRead() throws Exception {
+    putHeldBy("paused", 7, "2026-11-23T10:00:00.000000Z");
+    KubernetesLease lease = lease("node-a");
+    AtomicInteger reads = new AtomicInteger();
+    server.interceptor = request -> reads.incrementAndGet() > 1 ? Answer.status(500, "down") : null;
+
+    lease.contend(Set.of("paused"), new RecordingLeaseListener());
+
+    await().until(lease::isUncontested);
+    assertThat(lease.isHeld()).isFalse();
   }
 
   private void refuseWrites() {

@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,34 @@ class LeaseViewTest {
             .observe(lease(second, seconds, renewal), ns(2000));
 
     assertThat(view.nanosToWait("me", OWN, ns(now))).isEqualTo(ns(expected));
+  }
+
+  /** The Lease is read every second from 1000 on, and each read shows the next of the renewals. */
+  @ParameterizedTest(name = "{0} has stopped, renewals {1}: {2}")
+  @CsvSource({
+    "b, 1,       false",
+    "b, 1 1 1 1, true",
+    "a, 1,       true",
+    "a, 1 1,     true",
+    // The holder renews the Lease, so it has not stopped.
+    "a, 1 2,     false",
+    "a, 1 2 2,   false",
+    // That renewal was its last one, and does not make it a slow holder.
+    "a, 1 2 2 2 2, true",
+  })
+  void holderSeemsToHaveStopped_leaseIsUncontestedUntilItChanges_butNotFree(
+      String stopped, String renewals, boolean expected) {
+    LeaseSettings settings = LeaseSettings.heldBy("me");
+    var observed = new LeaseState.Observed(LeaseView.NONE, 0, 0, false, false, false);
+    long now = 0;
+    for (String renewal : renewals.split(" ", -1)) {
+      now += 1000;
+      LeaseRecord read = lease("a", 15, Integer.parseInt(renewal));
+      observed = observed.after(read, Set.of(stopped), settings, ns(now));
+    }
+
+    assertThat(observed.seemsUncontested()).isEqualTo(expected);
+    assertThat(observed.nanosUntilFree(settings)).isGreaterThanOrEqualTo(ns(12_000));
   }
 
   @ParameterizedTest(name = "held by {0}: at {1} wait {2}")

@@ -1,5 +1,7 @@
 package io.herald.model.api;
 
+import java.util.Set;
+
 /**
  * The Kubernetes Lease (coordination.k8s.io/v1) that lets only one allocator at a time write to the
  * API. A holder that cannot renew the Lease in time considers it lost, by its own clock, before
@@ -15,9 +17,17 @@ public interface AllocatorLease extends AutoCloseable {
    * <p>The Lease is not necessarily lost while {@link #isHeld} returns false. If a late renewal
    * succeeds, there was no other holder in between, so this process keeps the Lease.
    *
+   * @param stopped the nodes whose speakers seem to have stopped. If one of them holds the Lease,
+   *     the Lease {@linkplain #isUncontested is uncontested} from the first read until it changes.
+   *     It is not acquired any sooner
    * @param listener called on a thread of the implementation, never concurrently
    */
-  void contend(Listener listener);
+  void contend(Set<String> stopped, Listener listener);
+
+  /** Starts trying to acquire the Lease, without knowing of any speaker that has stopped. */
+  default void contend(Listener listener) {
+    contend(Set.of(), listener);
+  }
 
   /**
    * Returns whether this process holds the Lease and has renewed it recently enough, according to
@@ -52,6 +62,13 @@ public interface AllocatorLease extends AutoCloseable {
    */
   @Override
   void close();
+
+  /**
+   * Stops renewing the Lease without releasing it, so that other processes must wait until it
+   * expires. Use this instead of {@link #close} if the server may still apply one of this process's
+   * writes.
+   */
+  void abandon();
 
   interface Listener {
 

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * An actor that reports when this speaker's allocator keeps failing or is stuck. It makes the pod
  * unready, lists a problem and publishes a Kubernetes event. It does not fail the liveness probe:
- * an unready pod keeps announcing, whereas a restart would interrupt its addresses and fix nothing.
+ * an unready pod keeps announcing, and another speaker takes over allocation without a restart.
+ * Only a restart frees a stuck allocator, so the problem asks the operator to delete the pod.
  */
 final class AllocatorAlarm {
 
