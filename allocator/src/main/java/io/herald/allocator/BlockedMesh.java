@@ -12,12 +12,12 @@ import java.util.OptionalLong;
  * attempt therefore waits four times as long as the previous one. Not thread-safe; times are those
  * of {@link System#nanoTime}.
  */
-final class BlockedMesh {
+public final class BlockedMesh {
   /**
    * How long the speaker leaves the Lease to the others. They contend already, so this can be
    * short.
    */
-  static final Duration STEP_DOWN_TIME = Duration.ofSeconds(15);
+  public static final Duration STEP_DOWN_TIME = Duration.ofSeconds(15);
 
   private static final Duration FIRST_WAIT = Duration.ofSeconds(5);
   private static final int WAIT_FACTOR = 4;
@@ -32,7 +32,7 @@ final class BlockedMesh {
    * @param blocked the number of members that Akka does not reach, although their UDP heartbeats
    *     arrive
    */
-  boolean shouldStepDown(boolean holdsLease, long connected, long blocked, long now) {
+  public boolean shouldStepDown(boolean holdsLease, long connected, long blocked, long now) {
     if (blocked <= connected) {
       wait = FIRST_WAIT;
     }

@@ -44,7 +44,7 @@ public final class Election {
    * @param withoutLease those among them that do not hold the Lease
    */
   public record Planners<M>(Set<M> all, Set<M> withoutLease) {
-    boolean holds(M member) {
+    public boolean holds(M member) {
       return all.contains(member) && !withoutLease.contains(member);
     }
   }
@@ -69,7 +69,7 @@ public final class Election {
   }
 
   /** Returns whether the allocator of a live cluster member holds the Lease. */
-  static <M> boolean isHeld(List<Candidate<M>> byAge, Planners<M> acting) {
+  public static <M> boolean isHeld(List<Candidate<M>> byAge, Planners<M> acting) {
     return alive(byAge).stream().anyMatch(acting::holds);
   }
 
@@ -78,7 +78,7 @@ public final class Election {
    * {@code self}. An allocator that is planning takes precedence over one that is not. If several
    * are planning, as after a network partition, the Lease's holder wins, or else the oldest member.
    */
-  static <M> boolean hasCompetitor(M self, List<Candidate<M>> byAge, Planners<M> acting) {
+  public static <M> boolean hasCompetitor(M self, List<Candidate<M>> byAge, Planners<M> acting) {
     List<M> planners = alive(byAge).stream().filter(acting.all()::contains).toList();
     return planners.stream()
         .filter(acting::holds)

@@ -4,7 +4,7 @@ package io.herald.speaker.simulation;
  * A bug planted in the code around the announcer, to show that the simulation detects its effect.
  * {@link PlantedBugTest} plants bugs in the announcer itself.
  */
-enum Bug {
+public enum Bug {
   NONE,
   DEAD_NODE_COUNTS_AS_UP,
   TAKEOVER_KEEPS_EPOCH,

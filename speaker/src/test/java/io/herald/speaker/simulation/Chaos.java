@@ -1,5 +1,7 @@
 package io.herald.speaker.simulation;
 
+import io.herald.speaker.simulation.kubernetes.Kubernetes;
+import io.herald.speaker.simulation.kubernetes.LoadBalancer;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -20,6 +22,9 @@ final class Chaos {
   private final Random random;
   private boolean faults;
 
+  /** The probability that an operator moves an address in each round. */
+  private double moves;
+
   Chaos(World world, Checks checks) {
     this.world = world;
     this.checks = checks;
@@ -28,6 +33,7 @@ final class Chaos {
 
   /** Runs a cluster that forms, suffers {@code disturbances}, and is repaired in the end. */
   void run(int disturbances) {
+    moveAddresses();
     settle();
     for (int i = 0; i < disturbances; i++) {
       boolean alone = random.nextInt(4) == 0;
@@ -44,6 +50,16 @@ final class Chaos {
     settle();
   }
 
+  private void moveAddresses() {
+    world.after(200 * World.MS, this::moveAddresses);
+    Kubernetes kubernetes = world.kubernetes;
+    for (LoadBalancer service : kubernetes.services) {
+      if (random.nextDouble() < moves && kubernetes.api.isUp()) {
+        kubernetes.changes.prefer(service, kubernetes.node(any()));
+      }
+    }
+  }
+
   /** Repairs everything, and waits until the cluster is stable. */
   private void settle() {
     repair();
@@ -55,7 +71,7 @@ final class Chaos {
     Machine victim = any();
     Disturbance kind = KINDS.get(random.nextInt(KINDS.size()));
     checks.disturbed(alone ? kind : Disturbance.SEVERAL);
-    world.moves = alone ? 0 : 0.0025;
+    moves = alone ? 0 : 0.0025;
     faults = true;
     switch (kind) {
       case KILLED -> happens(victim, "is killed", victim::kill);
@@ -68,11 +84,14 @@ final class Chaos {
       case PAUSED -> pause(victim);
       case CARRIER -> carrier(victim);
       case LEAVES -> leave(victim);
-      case MOVES -> happens(null, "addresses move", () -> world.moves = 0.1);
+      case MOVES -> happens(null, "addresses move", () -> moves = 0.1);
       case REJOINS -> happens(victim, "replaces its actor system", victim::rejoin);
       case LOSS -> lose(random.nextInt(3) * 0.07);
       case API ->
-          happens(null, "the API server is " + (world.lease.apiUp ? "down" : "up"), this::api);
+          happens(
+              null,
+              "the API server is " + (world.kubernetes.api.stopped ? "up" : "down"),
+              this::api);
       case SEVERAL -> throw new IllegalStateException("one at a time");
     }
   }
@@ -125,7 +144,7 @@ final class Chaos {
   }
 
   private void api() {
-    world.lease.apiUp = !world.lease.apiUp;
+    world.kubernetes.api.stopped ^= true;
   }
 
   private void cutOneWay(Machine from, Machine to) {
@@ -166,8 +185,8 @@ final class Chaos {
       happens(null, "all is repaired", () -> {});
       checks.disturbed(Disturbance.SEVERAL);
       world.loss = 0;
-      world.moves = 0;
-      world.lease.apiUp = true;
+      moves = 0;
+      world.kubernetes.api.stopped = false;
       for (Machine machine : world.machines) {
         isolate(machine, false);
         machine.start();

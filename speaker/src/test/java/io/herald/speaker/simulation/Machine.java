@@ -142,6 +142,7 @@ public final class Machine {
   void rejoin() {
     if (awake() && !speaker.leaving) {
       Speaker earlier = speaker;
+      earlier.elector.stop();
       join();
       if (world.bug == Bug.RESTART_CLEARS_THE_WIRE) {
         wire.announced.clear();

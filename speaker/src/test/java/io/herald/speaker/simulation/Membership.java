@@ -20,7 +20,7 @@ public final class Membership {
    */
   public record Member(Machine machine, MemberId id, long since, boolean reachable) {}
 
-  private record Joined(MemberId id, long at) {}
+  private record Joined(MemberId id, long at, boolean left) {}
 
   /** How long heartbeats keep a member reachable whose gossip does not arrive. */
   private static final long TRUST = 15_000 * World.MS;
@@ -71,7 +71,7 @@ public final class Membership {
   }
 
   void join() {
-    speaker.replica.write(keyOf(speaker.machine), new Joined(speaker.memberId, world.now));
+    speaker.replica.write(keyOf(speaker.machine), new Joined(speaker.memberId, world.now, false));
     for (Machine machine : world.machines) {
       speaker.replica.follow(
           keyOf(machine),
@@ -81,6 +81,11 @@ public final class Membership {
             speaker.later(0, this::update);
           });
     }
+  }
+
+  /** Leaves the cluster, as an actor system does when it ends in order. */
+  void leave() {
+    speaker.replica.write(keyOf(speaker.machine), new Joined(speaker.memberId, world.now, true));
   }
 
   void heard(Machine from) {
@@ -95,6 +100,7 @@ public final class Membership {
     List<Member> next = new ArrayList<>();
     for (Machine machine : world.machines) {
       Optional.ofNullable(joined[machine.index])
+          .filter(it -> !it.left())
           .ifPresent(it -> next.add(new Member(machine, it.id(), it.at(), isReachable(machine))));
     }
     next.sort(Comparator.comparingLong(Member::since));

@@ -176,15 +176,7 @@ final class SimulatedActors implements SpeakerOutput {
 
   @Override
   public void toAllocator(AllocatorCommand message) {
-    if (message instanceof AllocatorCommand.Announced announced) {
-      speaker.allocator.record(announced.claims());
-      speaker
-          .others()
-          .forEach(
-              peer ->
-                  world.tell(
-                      machine, peer, receiver -> receiver.allocator.record(announced.claims())));
-    }
+    speaker.elector.relay(message);
   }
 
   @Override

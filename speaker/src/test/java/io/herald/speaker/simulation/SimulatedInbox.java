@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 public final class SimulatedInbox<M> implements Inbox<M> {
   private final Speaker speaker;
   private final Consumer<M> core;
+  private boolean closed;
 
   /** A token for each active timer, by which a replaced timer recognizes that it is obsolete. */
   private final Map<M, Object> timers = new HashMap<>();
@@ -23,7 +24,19 @@ public final class SimulatedInbox<M> implements Inbox<M> {
 
   @Override
   public void post(M message) {
-    speaker.later(0, () -> core.accept(message));
+    speaker.later(0, () -> deliver(message));
+  }
+
+  /** Drops all messages from now on, as a stopped actor does. */
+  public void close() {
+    closed = true;
+    timers.clear();
+  }
+
+  private void deliver(M message) {
+    if (!closed) {
+      core.accept(message);
+    }
   }
 
   @Override

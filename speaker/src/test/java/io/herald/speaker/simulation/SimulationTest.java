@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.Node;
 import io.herald.model.testing.FixedSeeds;
+import io.herald.speaker.simulation.kubernetes.Kubernetes;
+import io.herald.speaker.simulation.kubernetes.LoadBalancer;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -86,7 +89,7 @@ class SimulationTest {
   void partitionedNodes_afterReturning_haveMovedOnlyTheirOwnAddresses() {
     for (int seed = 1; seed <= 8; seed++) {
       World world = new World(seed, 5, 10, Bug.NONE);
-      world.lease.server = world.machines.get(seed % 2 == 0 ? 0 : 4);
+      world.kubernetes.api.host = world.kubernetes.nodes.get(seed % 2 == 0 ? 0 : 4);
       assertThat(moved(world, 3 + seed / 2 % 2, seed * 2_500 * World.MS))
           .as("seed %d%n%s", seed, world.timeline)
           .isEmpty();
@@ -113,7 +116,7 @@ class SimulationTest {
   @Tag("scale")
   void partitionedNode_plansWithoutTheOthers_isDetected() {
     World world = new World(1, 5, 10, Bug.PLAN_DROPS_UNREACHABLE_OWNERS);
-    world.lease.server = world.machines.get(4);
+    world.kubernetes.api.host = world.kubernetes.nodes.get(4);
     assertThat(moved(world, 4, 15_000 * World.MS)).isNotEmpty();
   }
 
@@ -140,12 +143,12 @@ class SimulationTest {
     Checks checks = new Checks(world);
     IpAddress address = world.addresses.get(0);
     Machine owner = world.machines.get(0);
-    world.services.serveOnlyOn(owner, address);
-    world.lease.server = world.machines.get(2);
+    serveOnlyOn(owner, address);
+    world.kubernetes.api.host = world.kubernetes.nodes.get(2);
     world.run(20_000 * World.MS);
     assertThat(checks.answerers()).containsEntry(address, owner.name);
     cutOff(world, 2, 15_000 * World.MS);
-    world.lease.apiUp = false;
+    world.kubernetes.api.stopped = true;
     boolean answered = true;
     for (int i = 0; i < 4_000; i++) {
       world.run(5 * World.MS);
@@ -196,15 +199,24 @@ class SimulationTest {
   private static boolean answersOnItsReturn(World world) {
     IpAddress address = world.addresses.get(0);
     Machine silent = world.machines.get(2);
-    world.services.serveOnlyOn(world.machines.get(0), address);
-    world.lease.server = world.machines.get(0);
+    serveOnlyOn(world.machines.get(0), address);
+    world.kubernetes.api.host = world.kubernetes.nodes.get(0);
     world.run(20_000 * World.MS);
     cut(world, 2, true);
-    world.services.serveOnlyOn(silent, address);
+    serveOnlyOn(silent, address);
     world.run(3_500 * World.MS);
     cut(world, 2, false);
     world.run(600 * World.MS);
     return silent.answers(address);
+  }
+
+  /** Allows only this machine to announce the address, because its only pod runs there. */
+  private static void serveOnlyOn(Machine machine, IpAddress address) {
+    Kubernetes kubernetes = machine.world.kubernetes;
+    LoadBalancer service = kubernetes.servicesAt(address).get(0);
+    service.local = true;
+    service.selected = kubernetes.deploy(List.of(kubernetes.node(machine)));
+    service.publish();
   }
 
   /** Cuts or restores the links between the first {@code first} machines and the others. */
@@ -277,7 +289,7 @@ class SimulationTest {
   private static boolean darkAfterSilentClaim(World world) {
     Checks checks = new Checks(world);
     world.run(20_000 * World.MS);
-    world.lease.apiUp = false;
+    world.kubernetes.api.stopped = true;
     world.run(5_000 * World.MS);
     IpAddress address = world.addresses.get(0);
     Machine owner = world.machine(checks.answerers().get(address));
@@ -456,7 +468,7 @@ class SimulationTest {
   /** Both nodes lose power, and the speaker restarts on only one of them. */
   private static Set<IpAddress> darkAfterBoot(World world) {
     world.run(20_000 * World.MS);
-    world.lease.apiUp = false;
+    world.kubernetes.api.stopped = true;
     Plan plan = world.machines.get(1).speaker.plan();
     world.machines.forEach(Machine::powerOff);
     world.run(2_000 * World.MS);
@@ -496,7 +508,7 @@ class SimulationTest {
     world.run(20_000 * World.MS);
     Machine owner = world.machines.get(0);
     Set<IpAddress> kept = new TreeSet<>(owner.wire.announced.keySet());
-    world.services.retire(owner);
+    world.kubernetes.node(owner).label(Node.RETIRING_LABEL, true);
     world.run(3_000 * World.MS);
     assertThat(owner.wire.announced)
         .as("it keeps its clients")
@@ -508,7 +520,7 @@ class SimulationTest {
         .allMatch(
             address ->
                 world.machines.stream().filter(machine -> machine.greets(address)).count() == 1);
-    world.lease.apiUp = false;
+    world.kubernetes.api.stopped = true;
     world.machines.subList(1, 3).forEach(Machine::powerOff);
     world.run(1_000 * World.MS);
     kept.removeIf(owner::greets);
@@ -536,7 +548,7 @@ class SimulationTest {
   private static Set<IpAddress> darkWithoutCarrier(World world) {
     Checks checks = new Checks(world);
     world.run(20_000 * World.MS);
-    world.lease.apiUp = false;
+    world.kubernetes.api.stopped = true;
     world.run(5_000 * World.MS);
     world.machines.get(0).carrier(false);
     world.run(1_000 * World.MS);
@@ -560,7 +572,7 @@ class SimulationTest {
   private static Set<IpAddress> darkAfterLeaving(World world) {
     Checks checks = new Checks(world);
     world.run(20_000 * World.MS);
-    world.lease.apiUp = false;
+    world.kubernetes.api.stopped = true;
     world.machines.subList(2, 5).forEach(Machine::powerOff);
     world.run(5_000 * World.MS);
     world.machines.get(0).speaker.leave();
@@ -615,7 +627,7 @@ class SimulationTest {
             true,
             bug);
     world.standIns = Math.floorMod(seed, 5) != 0;
-    world.lease.server = Math.floorMod(seed, 3) == 0 ? null : world.machines.get(0);
+    world.kubernetes.api.host = Math.floorMod(seed, 3) == 0 ? null : world.kubernetes.nodes.get(0);
     Checks checks = new Checks(world);
     try {
       new Chaos(world, checks).run(DISTURBANCES);

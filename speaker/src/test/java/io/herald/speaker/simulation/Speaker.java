@@ -18,6 +18,7 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.speaker.adapters.OwnReport;
+import io.herald.speaker.simulation.kubernetes.SimulatedElector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class Speaker {
   public boolean leaving;
   final SimulatedActors actors;
   final SimulatedHealth health;
-  final Allocator allocator;
+  public final SimulatedElector elector;
 
   private final World world;
   private final List<Remoting> connections;
@@ -59,7 +60,7 @@ public final class Speaker {
     connections = world.machines.stream().map(to -> new Remoting(this, to)).toList();
     replica = new Replica(this);
     membership = new Membership(this);
-    allocator = new Allocator(this);
+    elector = new SimulatedElector(this);
     actors = new SimulatedActors(this, this::onShardStarted);
     health = new SimulatedHealth(this);
   }
@@ -77,6 +78,7 @@ public final class Speaker {
     machine.cluster.listen(this::onPlan, this::onReports);
     world.machines.forEach(peer -> replica.follow(Replica.reportOf(peer), any -> updateReports()));
     membership.onChange(this::updateConnected);
+    elector.start();
     linksChanged();
     later(Machine.JOINS, membership::join);
     later(world.random.nextInt((int) TICK), this::tick);
@@ -141,7 +143,7 @@ public final class Speaker {
 
   private void tick() {
     later(TICK, this::tick);
-    allocator.tick();
+
     membership.update();
     gossip();
     if (world.bug == Bug.CLAIMS_NEVER_EXPIRE) {
@@ -343,6 +345,8 @@ public final class Speaker {
 
   private void replaceProcess() {
     world.note(machine.name, "stops, and others answer in its name");
+    elector.stop();
+    membership.leave();
     machine.kill();
     world.after(1_000 * World.MS, machine::start);
   }

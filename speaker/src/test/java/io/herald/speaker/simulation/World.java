@@ -5,7 +5,9 @@ import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.model.net.IpAddress;
 import io.herald.speaker.settings.Settings;
 import io.herald.speaker.settings.SettingsLoader;
+import io.herald.speaker.simulation.kubernetes.ClusterNode;
 import io.herald.speaker.simulation.kubernetes.Kubernetes;
+import io.herald.speaker.simulation.kubernetes.LoadBalancer;
 import io.herald.speaker.simulation.traffic.Traffic;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -31,10 +33,10 @@ public final class World extends VirtualTime {
   /** The settings with which no takeover waits for proof. */
   static final Settings IMMEDIATE = settings(Map.of("herald.liveness.takeover-delay", "0s"));
 
-  final Bug bug;
+  public final Bug bug;
   public final List<Machine> machines = new ArrayList<>();
   public final List<IpAddress> addresses = new ArrayList<>();
-  final Services services;
+
   public final Kubernetes kubernetes;
   public final Traffic traffic;
 
@@ -51,7 +53,6 @@ public final class World extends VirtualTime {
   /** The number of writes to the replicated data. */
   long writes;
 
-  final Lease lease = new Lease(this);
   final Epochs epochs = new Epochs(this);
   final boolean[][] cut;
 
@@ -70,9 +71,6 @@ public final class World extends VirtualTime {
 
   /** The setting that lets speakers answer for a speaker that is away. */
   boolean standIns;
-
-  /** The probability that the allocator moves an address in each round, as an operator would. */
-  double moves;
 
   /** Creates machines whose speakers start within half a second. */
   public World(long seed, int nodes, boolean nodeRules) {
@@ -106,11 +104,25 @@ public final class World extends VirtualTime {
       machines.add(new Machine(this, i));
     }
     machines.forEach(machine -> byAddress.put(machine.address, machine));
-    services = new Services(machines, addresses);
+
     kubernetes = new Kubernetes(this);
     traffic = new Traffic(this);
+    for (IpAddress address : addresses) {
+      kubernetes.expose(
+          kubernetes.deploy(kubernetes.nodes),
+          List.of(LoadBalancer.HTTP),
+          service -> service.address = address);
+    }
     // The machines start at different times, so that their heartbeats are staggered.
-    machines.forEach(machine -> after(random.nextInt((int) (500 * MS)), machine::start));
+    for (ClusterNode node : kubernetes.nodes) {
+      after(
+          random.nextInt((int) (500 * MS)),
+          () -> {
+            if (node.registered) {
+              node.machine.start();
+            }
+          });
+    }
   }
 
   private static Settings settings(Map<String, String> changes) {

@@ -3,6 +3,7 @@ package io.herald.speaker.simulation.kubernetes;
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
 import com.google.gson.JsonObject;
+import io.herald.model.api.AddressBook;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The API server, together with the controllers that run beside it. */
 public final class ApiServer {
+
   /** The time that the API server needs after its node has booted. */
   static final long START = 15_000 * MS;
 
@@ -26,10 +28,14 @@ public final class ApiServer {
 
   /** Receives each object that is written. */
   interface Watcher {
+    boolean isOpen();
+
     void changed(JsonObject object, boolean deleted);
   }
 
   final List<Watcher> watchers = new ArrayList<>();
+  SimulatedLease.Stored lease = SimulatedLease.Stored.NONE;
+  AddressBook addressBook = AddressBook.EMPTY;
 
   /** The entries of the Lease {@code herald-dead-nodes}: when a speaker declared a node dead. */
   final Map<List<String>, Long> deadNodes = new LinkedHashMap<>();
@@ -68,6 +74,7 @@ public final class ApiServer {
   }
 
   void written(Supplier<JsonObject> object, boolean deleted) {
+    watchers.removeIf(watcher -> !watcher.isOpen());
     if (!watchers.isEmpty()) {
       JsonObject json = object.get();
       watchers.forEach(watcher -> watcher.changed(json, deleted));

@@ -26,6 +26,9 @@ public final class ClusterNode {
   /** Whether the kubelet does nothing, while the node's pods and its kube-proxy go on. */
   public boolean kubeletHangs;
 
+  /** Whether the Node object exists. If not, the kubelet creates it when the machine boots. */
+  public boolean registered = true;
+
   // The fields of the Node object.
   public boolean cordoned;
   public boolean readyUnknown;
@@ -90,7 +93,9 @@ public final class ClusterNode {
 
   /** Writes the Node object. */
   void publish() {
-    cluster.api.written(() -> Manifests.node(this), false);
+    if (registered) {
+      cluster.api.written(() -> Manifests.node(this), false);
+    }
   }
 
   /** Does the work of the node controller, which waits anew after an outage of the API server. */
@@ -114,7 +119,8 @@ public final class ClusterNode {
   /** Records a request of the kubelet. */
   void reportStatus() {
     lastSeen = cluster.world.now;
-    if (readyUnknown || reportedBoots != machine.boots) {
+    if (!registered || readyUnknown || reportedBoots != machine.boots) {
+      registered = true;
       cluster.world.note(name, "is Ready");
       readyUnknown = false;
       reportedBoots = machine.boots;

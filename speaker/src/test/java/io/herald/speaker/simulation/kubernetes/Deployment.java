@@ -109,8 +109,10 @@ public final class Deployment {
 
   private Pod schedule(boolean hasPorts) {
     List<ClusterNode> usable =
-        cluster.nodes.stream().filter(node -> !node.cordoned && !node.readyUnknown).toList();
-    ClusterNode node = cluster.any(usable.isEmpty() ? cluster.nodes : usable);
+        cluster.registeredNodes().stream()
+            .filter(node -> !node.cordoned && !node.readyUnknown)
+            .toList();
+    ClusterNode node = cluster.any(usable.isEmpty() ? cluster.registeredNodes() : usable);
     Pod pod =
         new Pod((hasPorts ? "pod" : "job") + cluster.nextNumber(), node, this, version, hasPorts);
     pods.add(pod);

@@ -2,15 +2,21 @@ package io.herald.speaker.simulation.kubernetes;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
+import io.herald.model.api.Event;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.speaker.simulation.Machine;
 import io.herald.speaker.simulation.Observer;
 import io.herald.speaker.simulation.Speaker;
+import io.herald.speaker.simulation.Violation;
 import io.herald.speaker.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,14 +40,17 @@ public final class Kubernetes {
   /** The longest time until a kube-proxy has written the rules for a change, in milliseconds. */
   public int proxyLag = 20;
 
+  public final Changes changes;
   final World world;
   final List<Consumer<Pod>> processListeners = new ArrayList<>();
   final List<Consumer<Pod>> markListeners = new ArrayList<>();
+  final List<Consumer<Event>> eventListeners = new ArrayList<>();
   private int names;
 
   /** Creates a cluster with a Node for each machine, and without applications. */
   public Kubernetes(World world) {
     this.world = world;
+    changes = new Changes(this);
     world.machines.forEach(machine -> nodes.add(new ClusterNode(this, machine)));
     world.observe(
         new Observer() {
@@ -53,6 +62,21 @@ public final class Kubernetes {
           @Override
           public void poweredOff(Machine machine) {
             node(machine).lostPower();
+          }
+
+          @Override
+          public void planChanged(Speaker speaker, Plan plan) {
+            speaker.elector.onPlan(plan);
+          }
+
+          @Override
+          public void reportsChanged(Speaker speaker, Map<String, SpeakerReport> reports) {
+            speaker.elector.onReports();
+          }
+
+          @Override
+          public void viewChanged(Speaker speaker, NodeView view) {
+            speaker.elector.onView(view);
           }
         });
   }
@@ -129,6 +153,26 @@ public final class Kubernetes {
   /** Calls the listener whenever {@link Pod#running} has changed. */
   public void onProcessChange(Consumer<Pod> listener) {
     processListeners.add(listener);
+  }
+
+  /** Calls the listener for each event that an allocator publishes. */
+  public void onEvent(Consumer<Event> listener) {
+    eventListeners.add(listener);
+  }
+
+  /**
+   * Throws if a Service has no address. Call this when the cluster has been healthy for a while.
+   */
+  public void checkAllocated() {
+    for (LoadBalancer service : services) {
+      if (service.address == null || service.asksForAnotherAddress()) {
+        throw new Violation(service + " lacks its address");
+      }
+    }
+  }
+
+  List<ClusterNode> registeredNodes() {
+    return nodes.stream().filter(node -> node.registered).toList();
   }
 
   int nextNumber() {

@@ -1,6 +1,7 @@
 package io.herald.speaker.simulation.kubernetes;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
@@ -70,6 +71,12 @@ public final class LoadBalancer {
   /** Returns the slice of the pods that have the Service's ports, as the API server has it. */
   public List<Endpoint> endpoints() {
     return withPorts;
+  }
+
+  /** Returns whether the Service requests an address that it does not have. */
+  public boolean asksForAnotherAddress() {
+    String requested = annotations.get(ServiceAnnotation.LOAD_BALANCER_IPS.key());
+    return requested != null && !IpAddress.parse(requested).equals(address);
   }
 
   /** Writes the Service object. */

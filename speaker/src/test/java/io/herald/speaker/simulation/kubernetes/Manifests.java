@@ -9,7 +9,9 @@ import com.google.gson.JsonObject;
 import io.herald.model.json.Json.Field;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.speaker.simulation.traffic.Traffic;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,11 +23,35 @@ final class Manifests {
   static final String POOL = "192.168.1.200-192.168.1.250";
 
   /** One pool, which every node may announce. */
-  static final List<JsonObject> CONFIGURATION =
+  private static final List<JsonObject> CONFIGURATION =
       List.of(
           resource("IPAddressPool", field("addresses", one(POOL))), resource("L2Advertisement"));
 
   private Manifests() {}
+
+  /** Returns all objects that an allocator lists. */
+  static List<JsonObject> all(Kubernetes cluster) {
+    List<JsonObject> objects = new ArrayList<>(CONFIGURATION);
+    objects.add(apiService());
+    cluster.registeredNodes().forEach(node -> objects.add(node(node)));
+    for (LoadBalancer service : cluster.services) {
+      objects.addAll(List.of(service(service), slice(service, true), slice(service, false)));
+    }
+    return objects;
+  }
+
+  private static JsonObject apiService() {
+    return object(
+        field("apiVersion", "v1"),
+        field("kind", "Service"),
+        metadata("kubernetes"),
+        child(
+            "spec",
+            field("type", "ClusterIP"),
+            field("ipFamilies", one("IPv4")),
+            field("clusterIPs", one(Traffic.API_SERVER.toString())),
+            field("ports", ports(List.of(new ServicePort("TCP", 443))))));
+  }
 
   private static JsonObject resource(String kind, Field... spec) {
     return object(

@@ -1,7 +1,5 @@
 package io.herald.speaker.simulation.kubernetes;
 
-import static io.herald.speaker.simulation.VirtualTime.MS;
-
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServicePort;
 import java.util.ArrayList;
@@ -76,11 +74,15 @@ public final class ProxyWatch {
 
   /** Stops kube-proxy for a while. */
   public void stop(long duration) {
-    if (isHealthy()) {
-      cluster.world.note(node.name, "stops its kube-proxy for " + duration / MS + " ms");
-      stopped = true;
-      stoppedAt = cluster.world.now;
-      node.machine.inKernel(duration, () -> stopped = false);
+    setStopped(true);
+    node.machine.inKernel(duration, () -> setStopped(false));
+  }
+
+  void setStopped(boolean next) {
+    if (stopped != next && node.machine.powered) {
+      cluster.world.note(node.name, next ? "stops its kube-proxy" : "starts its kube-proxy");
+      stopped = next;
+      stoppedAt = next ? cluster.world.now : stoppedAt;
     }
   }
 

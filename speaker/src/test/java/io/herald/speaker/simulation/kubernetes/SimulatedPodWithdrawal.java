@@ -9,6 +9,7 @@ import io.herald.model.api.PodWithdrawal;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.speaker.simulation.Speaker;
+import io.herald.speaker.simulation.traffic.Session;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

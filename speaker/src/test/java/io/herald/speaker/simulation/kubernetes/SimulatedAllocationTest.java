@@ -1,0 +1,90 @@
+package io.herald.speaker.simulation.kubernetes;
+
+import static io.herald.speaker.simulation.VirtualTime.MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.model.net.IpAddress;
+import io.herald.speaker.simulation.Machine;
+import io.herald.speaker.simulation.World;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the real allocators against the model of the API server. {@link ServiceStatuses} checks each
+ * write.
+ */
+@Tag("simulation")
+class SimulatedAllocationTest {
+  private final World world = new World(1, 3, false);
+  private final Kubernetes kubernetes = world.kubernetes;
+
+  @Test
+  void holderLosesPower_successorPlansEarly_andAllocatesOnlyWithTheLease() {
+    LoadBalancer first = addService();
+    world.run(10_000 * MS);
+    IpAddress before = first.address;
+
+    holder().powerOff();
+    LoadBalancer second = addService();
+    world.run(6000 * MS);
+    assertThat(world.machines)
+        .filteredOn(machine -> machine.running && machine.speaker.elector.plans())
+        .hasSize(1);
+    assertThat(second.address).isNull();
+
+    world.run(12_000 * MS);
+    assertThat(first.address).isNotNull().isEqualTo(before);
+    assertThat(second.address).isNotNull().isNotEqualTo(before);
+    assertThat(world.machines).filteredOn(machine -> machine.answers(second.address)).hasSize(1);
+  }
+
+  @Test
+  void holderIsPausedBeyondItsLease_resumes_givesNoAddressTwice() {
+    world.run(10_000 * MS);
+    Machine first = holder();
+
+    first.pause(25_000 * MS);
+    for (int i = 0; i < 4; i++) {
+      addService();
+      world.run(8000 * MS);
+    }
+
+    assertThat(holder()).isNotSameAs(first);
+    assertThat(first.speaker.elector.plans()).isFalse();
+    assertThat(kubernetes.services)
+        .extracting(service -> service.address)
+        .doesNotContainNull()
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void writesAreRefused_localPodMoves_addressFollowsIt() {
+    LoadBalancer service = addService();
+    service.local = true;
+    service.selected = kubernetes.deploy(List.of(kubernetes.nodes.get(0)));
+    service.publish();
+    world.run(10_000 * MS);
+    kubernetes.api.refusesWrites = true;
+    world.run(20_000 * MS);
+
+    service.selected.addReadyPod(kubernetes.nodes.get(1));
+    kubernetes.nodes.get(0).cordon(true);
+    kubernetes.nodes.get(2).cordon(true);
+    kubernetes.nodes.get(0).evictPods();
+    world.run(2000 * MS);
+
+    assertThat(world.machines)
+        .filteredOn(machine -> machine.answers(service.address))
+        .containsExactly(world.machines.get(1));
+  }
+
+  private LoadBalancer addService() {
+    return kubernetes.expose(
+        kubernetes.deploy(kubernetes.nodes), List.of(LoadBalancer.HTTP), service -> {});
+  }
+
+  private Machine holder() {
+    return world.machine(kubernetes.api.lease.holder());
+  }
+}
