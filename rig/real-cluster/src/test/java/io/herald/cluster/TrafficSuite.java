@@ -25,6 +25,7 @@ import org.junit.platform.suite.api.Suite;
   OnePodIT.class,
   EndedPodsIT.class,
   ApplicationUpdatesIT.class,
+  KubeProxyModelIT.class,
   InterruptionsIT.class,
   DefaultInstallationsIT.class,
   MistakesIT.class,
