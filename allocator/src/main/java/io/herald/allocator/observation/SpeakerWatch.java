@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>A speaker does not lose its addresses merely because it is unreachable. The allocator's own
  * node may be the one that is stalled or cut off, and if the speaker's node is really dead, a
  * standby takes over without waiting for a new plan. See {@link
- * io.herald.placement.owners.UnreachableOwners}.
+ * io.herald.placement.owners.MissingSpeakers}.
  */
 public final class SpeakerWatch {
 

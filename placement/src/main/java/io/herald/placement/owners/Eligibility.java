@@ -9,7 +9,7 @@ import io.herald.model.config.PoolsByAddress;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
-import io.herald.model.plan.Claim;
+import io.herald.model.plan.Candidate;
 import io.herald.model.report.ServiceProxies;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.report.TakeoverHarm;
@@ -50,46 +50,36 @@ final class Eligibility {
   private final PlacementInput input;
   private final PlacementSettings settings;
   private final PoolsByAddress pools;
+  private final Speakers speakers;
   private final LiveNodes liveNodes;
   private final NodeHealth health;
   private final LostSubnets lostSubnets;
   private final List<SelectedNodes> advertisements = new ArrayList<>();
   private final Map<String, List<SelectedNodes>> byPool = new HashMap<>();
 
-  /** For each address, the claim with the highest epoch. */
-  private final Map<IpAddress, Claim> takeovers = new HashMap<>();
-
   Eligibility(PlacementInput input, Configuration configuration, PlacementSettings settings) {
     this.input = input;
     this.snapshot = input.snapshot();
     this.settings = settings;
     pools = new PoolsByAddress(configuration.pools());
-    SortedMap<String, Speaker> speakers = speakers();
     health = new NodeHealth(snapshot.nodes());
-    lostSubnets = new LostSubnets(snapshot.nodes(), speakers.keySet());
+    speakers = new Speakers(input, settings, health);
+    lostSubnets = new LostSubnets(snapshot.nodes(), speakers.nodes(Presence::isLive));
     liveNodes =
         new LiveNodes(
-            speakers,
+            speakers.reported(),
             health,
             ServiceProxies.of(input.speakers()).starting(),
             new AddressHolders(snapshot.nodes(), input.speakers()),
             new UnreachedLinks(input.speakers()),
             input.previous(),
             settings.honourExcludeStrictly());
-    input.claims().stream()
-        .sorted(Comparator.comparingLong(Claim::epoch).thenComparing(Claim::node))
-        .forEach(claim -> takeovers.put(claim.address(), claim));
     for (L2Advertisement advertisement : configuration.l2Advertisements()) {
       advertisements.add(new SelectedNodes(advertisement, liveNodes.speakers()));
     }
   }
 
-  private SortedMap<String, Speaker> speakers() {
-    SortedMap<String, Speaker> speakers = new TreeMap<>();
-    for (SpeakerReport report : input.speakers()) {
-      Node node = snapshot.nodes().get(report.node());
-      speakers.put(report.node(), Speaker.of(report, node, settings.ignoreExcludeLabel()));
-    }
+  Speakers speakers() {
     return speakers;
   }
 
@@ -113,7 +103,7 @@ final class Eligibility {
     Optional<String> podNode = podNode(address, announced);
     List<Requirements> requirements =
         announced.stream().map(user -> user.requirements().withPodNode(podNode)).toList();
-    RankedNodes eligibleNodes = liveNodes.eligibleNodes(address, requirements);
+    RankedNodes eligibleNodes = rank(address, users, requirements);
     if (eligibleNodes.isEmpty()) {
       return noEligibleNode(address, users, liveNodes.refusals(address, requirements));
     }
@@ -128,6 +118,47 @@ final class Eligibility {
             : List.of();
     return new EvaluatedAddress(
         address, users, eligibleNodes, new Unannounced(Cause.NO_ELIGIBLE_NODE, remark), warnings);
+  }
+
+  /**
+   * Ranks the nodes with a live speaker, and an owner that stand-ins answer for. The owner of a
+   * spread address is left out, because it needs a speaker to keep its node rules up to date, and a
+   * move breaks no connection.
+   *
+   * <p>If that leaves no healthy node, all nodes with stand-ins take part, unless the address is
+   * new or its owner has a speaker. A new address must be probed for, and an owner hands over only
+   * to a speaker.
+   */
+  private RankedNodes rank(
+      IpAddress address, List<AddressUser> users, List<Requirements> requirements) {
+    Set<String> owner = speakers.replacedOwner(address);
+    boolean spread = users.stream().allMatch(user -> user.service().isSpread());
+    RankedNodes ranked = liveNodes.eligibleNodes(address, requirements, spread ? Set.of() : owner);
+    boolean none = ranked.isEmpty() || ranked.best().get(0).failsCheck();
+    return none && (!owner.isEmpty() || speakers.isWithdrawn(address))
+        ? liveNodes.eligibleNodes(address, requirements, speakers.nodes(Presence.REPLACED::equals))
+        : ranked;
+  }
+
+  /**
+   * Returns whether the successor of a retiring owner has only lost its speaker, and would go on
+   * serving the address's new clients if it had one.
+   */
+  boolean keepsSuccessor(EvaluatedAddress address, Assignment before, String owner) {
+    String successor = before.successor().map(Candidate::node).orElse("");
+    if (speakers.presence(successor) != Presence.REPLACED
+        || !before.isOwnedBy(owner)
+        || address.isSpread()) {
+      return false;
+    }
+    RankedNodes ranked =
+        liveNodes.eligibleNodes(
+            address.address(), announced(address.users()), Set.of(owner, successor));
+    return ranked.retiring(owner).isPresent() && ranked.best(successor).isPresent();
+  }
+
+  private static List<Requirements> announced(List<AddressUser> users) {
+    return users.stream().filter(AddressUser::isAnnounced).map(AddressUser::requirements).toList();
   }
 
   /**
@@ -179,7 +210,7 @@ final class Eligibility {
     if (before == null || before.lastOwner().isEmpty()) {
       return RankedNodes.NONE;
     }
-    String owner = holder(before).orElseThrow();
+    String owner = speakers.holder(before).orElseThrow();
     String node =
         Stream.concat(Stream.of(owner), before.formerOwners().stream())
             .filter(
@@ -200,19 +231,14 @@ final class Eligibility {
             .toList();
     return new RankedNodes(
         Stream.concat(
-                liveNodes.eligibleNodes(address, requirements).find(node).stream(),
+                liveNodes
+                    .eligibleNodes(address, requirements, speakers.replacedOwner(address))
+                    .find(node)
+                    .stream(),
                 nodeOfStartingPods(address, users)
                     .filter(other -> !other.node().equals(node))
                     .stream())
             .toList());
-  }
-
-  /** Returns the node that has taken the address over, or else its last owner. */
-  private Optional<String> holder(Assignment before) {
-    return Optional.ofNullable(takeovers.get(before.address()))
-        .filter(takeover -> takeover.epoch() > before.epoch())
-        .map(Claim::node)
-        .or(before::lastOwner);
   }
 
   private boolean hasUnreadyPodsBehind(String node, Service service) {
@@ -242,7 +268,8 @@ final class Eligibility {
             address,
             users.stream()
                 .map(user -> user.requirements().withoutEndpoints().withPodNode(podNode))
-                .toList());
+                .toList(),
+            Set.of());
     return ranked.podNode().flatMap(ranked::best);
   }
 
@@ -258,19 +285,22 @@ final class Eligibility {
   }
 
   /**
-   * Returns the reason why clients probably cannot reach the address although {@code owner}
-   * announces it: the owner fails a health check, or it is outside the address's subnet and all
-   * nodes inside have lost their speakers. Returns empty if neither is the case.
+   * Returns the reason why clients probably cannot reach an address although it has an owner: the
+   * owner fails a health check, or it is outside the address's subnet and all nodes inside have
+   * lost their speakers. Returns empty if neither is the case, or if no owner could serve it.
    */
-  Optional<Unannounced> whyUnserved(EvaluatedAddress evaluated, String owner) {
-    List<Requirements> requirements =
-        evaluated.users().stream()
-            .filter(AddressUser::isAnnounced)
-            .map(AddressUser::requirements)
-            .toList();
-    return health
-        .lastResort(owner, evaluated.address().family())
-        .or(() -> lostSubnets.whyUnserved(owner, evaluated.address(), requirements));
+  Optional<Unannounced> whyUnserved(PlacedAddress placed) {
+    IpAddress address = placed.address();
+    List<Requirements> requirements = announced(placed.evaluated().users());
+    Optional<String> chosen = placed.owner().map(EligibleNode::node);
+    return requirements.isEmpty()
+        ? Optional.empty()
+        : Stream.concat(
+                speakers.absentOwner(address).filter(owner -> placed.held()).stream(),
+                chosen.stream())
+            .flatMap(owner -> health.lastResort(owner, address.family()).stream())
+            .findFirst()
+            .or(() -> chosen.flatMap(node -> lostSubnets.whyUnserved(node, address, requirements)));
   }
 
   private static Cause cause(Collection<Refusal> refusals) {
@@ -300,12 +330,7 @@ final class Eligibility {
    * why it may not.
    */
   SortedMap<String, Refusal> refusals(IpAddress address, SortedSet<ServiceKey> services) {
-    List<Requirements> requirements =
-        users(address, services).stream()
-            .filter(AddressUser::isAnnounced)
-            .map(AddressUser::requirements)
-            .toList();
-    return liveNodes.refusals(address, requirements);
+    return liveNodes.refusals(address, announced(users(address, services)));
   }
 
   private List<AddressUser> users(IpAddress address, SortedSet<ServiceKey> services) {
@@ -326,7 +351,8 @@ final class Eligibility {
   private Endpoints endpoints(Service service, Assignment before) {
     Endpoints all = snapshot.endpointsOf(service.key());
     return all.forAnnouncers(
-        holder(before)
+        speakers
+            .holder(before)
             .filter(all.toleratedNodes()::contains)
             .filter(node -> !all.unreadyNodes().contains(node) || !movesHarmlessly(before))
             .stream()

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A node that may announce a particular address, with the properties by which placement ranks it.
  *
  * @param links the interfaces on which the node would announce the address
+ * @param presence a node without a live speaker can own the address, but cannot be a standby
  * @param hasBetterAlternative whether the node lacks something that another eligible node has, such
  *     as a default route or an IP address in the subnet; see {@link
  *     io.herald.model.report.IpConnectivity}
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 record EligibleNode(
     String node,
     LinkSelection links,
+    Presence presence,
     boolean hasBetterAlternative,
     boolean failsCheck,
     boolean notReady,
@@ -91,7 +93,7 @@ record EligibleNode(
   }
 
   boolean mayBeStandby() {
-    return !availability.isLeaving() && !failsCheck;
+    return presence.isLive() && !availability.isLeaving() && !failsCheck;
   }
 
   NodeRank nodeRank() {
@@ -133,6 +135,7 @@ record EligibleNode(
     return new EligibleNode(
         node,
         links,
+        presence,
         exists,
         failsCheck,
         notReady,

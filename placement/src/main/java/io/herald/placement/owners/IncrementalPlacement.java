@@ -69,7 +69,8 @@ public final class IncrementalPlacement {
                 before ->
                     input.snapshot().configuration().isPresent()
                         && input.snapshot().differsOnlyInServices(before.input().snapshot())
-                        && input.speakers().equals(before.input().speakers()))
+                        && input.speakers().equals(before.input().speakers())
+                        && input.missing().equals(before.input().missing()))
             .map(
                 before ->
                     smallPass(
@@ -141,8 +142,12 @@ public final class IncrementalPlacement {
         .forEach(key -> held.compute(key, (same, none) -> input.addressesByService().get(key)));
     scope.addresses().forEach(load::forget);
     PlacementResult part = run(input.withAddresses(held), version);
+    Plan plan = merged(before.plan(), part.plan(), scope.addresses());
     return new PlacementResult(
-        merged(before.plan(), part.plan(), scope.addresses()),
+        plan,
+        input.missing().nodes().isEmpty()
+            ? plan
+            : merged(before.observed(), part.observed(), scope.addresses()),
         merged(before.explanations(), part.explanations(), scope.addresses()),
         merged(before.unannounced(), part.unannounced(), scope.addresses()),
         merged(before.unannouncedServices(), part.unannouncedServices(), scope.services()),

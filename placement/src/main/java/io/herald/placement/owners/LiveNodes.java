@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,7 +26,8 @@ import java.util.stream.Collectors;
 
 /**
  * Decides which of the nodes with a live speaker may announce an address. {@link Refusal} lists the
- * reasons for which a node is ruled out.
+ * reasons for which a node is ruled out. The caller can add nodes whose speakers are {@link
+ * Presence#REPLACED}.
  *
  * <p>An address that several Services share has a single owner. A node is therefore ruled out if it
  * can serve fewer of those Services than another node; see {@link #servingMost}.
@@ -50,7 +52,8 @@ final class LiveNodes {
       List<Cidr> subnets,
       Set<String> holders,
       Set<String> frozen,
-      Optional<String> unreachedOwner) {}
+      Optional<String> unreachedOwner,
+      Set<String> replaced) {}
 
   private final SortedMap<String, Speaker> speakers;
   private final boolean honourExcludeStrictly;
@@ -86,7 +89,7 @@ final class LiveNodes {
   }
 
   boolean contains(String node) {
-    return speakers.containsKey(node);
+    return speakers.containsKey(node) && speakers.get(node).presence().isLive();
   }
 
   boolean isReachable(String node) {
@@ -100,8 +103,11 @@ final class LiveNodes {
   /**
    * Returns the ranked nodes that may announce {@code address}. {@code requirements} has one entry
    * for each Service at the address.
+   *
+   * @param replaced the nodes that take part although their speakers are replaced by stand-ins
    */
-  RankedNodes eligibleNodes(IpAddress address, List<Requirements> requirements) {
+  RankedNodes eligibleNodes(
+      IpAddress address, List<Requirements> requirements, Set<String> replaced) {
     List<Cidr> around = subnets.stream().filter(subnet -> subnet.contains(address)).toList();
     return cache.computeIfAbsent(
         new CacheKey(
@@ -110,8 +116,10 @@ final class LiveNodes {
             around,
             holders.of(address),
             frozenFor(address),
-            ownerOf(address).filter(unreached::concerns)),
-        unused -> new RankedNodes(findEligible(address, requirements, (node, refusal) -> {})));
+            ownerOf(address).filter(unreached::concerns),
+            replaced),
+        unused ->
+            new RankedNodes(findEligible(address, requirements, replaced, (node, refusal) -> {})));
   }
 
   /**
@@ -149,22 +157,30 @@ final class LiveNodes {
    */
   SortedMap<String, Refusal> refusals(IpAddress address, List<Requirements> requirements) {
     SortedMap<String, Refusal> refusals = new TreeMap<>();
-    findEligible(address, requirements, refusals::put);
+    findEligible(address, requirements, Set.of(), refusals::put);
     return refusals;
   }
 
   private List<EligibleNode> findEligible(
-      IpAddress address, List<Requirements> requirements, BiConsumer<String, Refusal> refused) {
+      IpAddress address,
+      List<Requirements> requirements,
+      Set<String> replaced,
+      BiConsumer<String, Refusal> refused) {
+    List<String> nodes =
+        speakers.keySet().stream()
+            .filter(node -> contains(node) || replaced.contains(node))
+            .toList();
     Map<String, LinkSelection> allowed = new HashMap<>();
-    for (String node : speakers.keySet()) {
+    for (String node : nodes) {
       if (requirements.stream().anyMatch(required -> required.covers(node))) {
         allowed.put(node, allowedLinks(node, requirements));
       }
     }
     boolean mustBeOnLink = isOnLinkAnywhere(address, allowed);
     List<EligibleNode> eligibleNodes = new ArrayList<>();
-    for (Speaker speaker : speakers.values()) {
-      LinkSelection links = allowed.get(speaker.node());
+    for (String node : nodes) {
+      Speaker speaker = Objects.requireNonNull(speakers.get(node));
+      LinkSelection links = allowed.get(node);
       Optional<Refusal> refusal =
           links == null
               ? Optional.of(Refusal.NOT_SELECTED)
@@ -247,6 +263,7 @@ final class LiveNodes {
             allowed,
             address,
             requirements.stream().anyMatch(Requirements::spread)),
+        speaker.presence(),
         false,
         health.fails(speaker.node(), address.family()),
         health.isNotReady(speaker.node()),

@@ -84,7 +84,9 @@ final class MoveExplanations {
             || address.eligibleNodes().bestExceptForPreferences(former).isPresent())) {
       return MoveCauses.SILENT;
     }
-    boolean hasLiveSpeaker = gate.hasSpeaker(former);
+    // The owner of a spread address needs a speaker, so stand-ins do not count for it.
+    boolean hasLiveSpeaker =
+        gate.isReachable(former) || (gate.hasSpeaker(former) && !address.isSpread());
     return health.isNotReady(former) && !hasLiveSpeaker
         ? RankedNodes.NOT_READY
         : address.eligibleNodes().whyOutranked(former, hasLiveSpeaker);

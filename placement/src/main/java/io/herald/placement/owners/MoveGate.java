@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * Decides whether an address leaves its owner. Every planned move passes {@link #decide}, which
@@ -50,13 +49,13 @@ final class MoveGate {
   }
 
   private final Map<String, SpeakerReport> reachable = new HashMap<>();
-  private final Set<String> speakers;
+  private final Speakers speakers;
   private final Plan previous;
   private final Set<ServiceKey> withoutClients;
   private final Map<String, MoveEffects.Side> sides = new HashMap<>();
 
-  MoveGate(PlacementInput input) {
-    speakers = input.speakers().stream().map(SpeakerReport::node).collect(Collectors.toSet());
+  MoveGate(PlacementInput input, Speakers speakers) {
+    this.speakers = speakers;
     previous = input.previous();
     withoutClients = input.pods().starting();
     input.speakers().stream()
@@ -153,9 +152,9 @@ final class MoveGate {
             address.isSpread()));
   }
 
-  /** Returns whether the node counts as having a live speaker, even if that is unreachable. */
+  /** Returns whether the node has a live speaker, even an unreachable one, or stand-ins. */
   boolean hasSpeaker(String node) {
-    return speakers.contains(node);
+    return speakers.reported().containsKey(node);
   }
 
   /** Returns whether the node has a live speaker that the allocator can reach. */

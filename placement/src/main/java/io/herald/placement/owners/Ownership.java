@@ -38,7 +38,8 @@ import java.util.Set;
  * </ol>
  *
  * <p>{@link MoveProposals} then proposes moves, and {@link MoveGate} decides. If several targets
- * pass, {@link #leastLoaded} chooses. An instance is used for one plan. Not thread-safe.
+ * pass, {@link #leastLoaded} chooses. For an address that {@linkplain Speakers#isHeld is held},
+ * that is only the node that would take over. An instance is used for one plan. Not thread-safe.
  */
 final class Ownership {
 
@@ -63,6 +64,7 @@ final class Ownership {
 
   private record Choice(Decided decided, EligibleNode owner) {}
 
+  private final Speakers speakers;
   private final Plan previous;
   private final Set<IpAddress> inUse;
   private final Map<String, Node> nodes;
@@ -77,14 +79,15 @@ final class Ownership {
   private final Map<IpAddress, Choice> choices = new HashMap<>();
   private final List<Event> events = new ArrayList<>();
 
-  Ownership(PlacementInput input, String allocatorNode, NodeLoad others) {
+  Ownership(PlacementInput input, Speakers speakers, String allocatorNode, NodeLoad others) {
+    this.speakers = speakers;
     owned = others.owned();
     this.allocatorNode = allocatorNode;
     previous = input.previous();
     inUse = input.inUse();
     nodes = input.snapshot().nodes();
     siblings = new SiblingAddresses(input.addressesByService());
-    gate = new MoveGate(input);
+    gate = new MoveGate(input, speakers);
     explanations = new MoveExplanations(input, gate, siblings);
     proposals = new MoveProposals(input, gate, explanations, siblings);
     for (Claim claim : input.claims()) {
@@ -206,6 +209,16 @@ final class Ownership {
     Optional<Assignment> before = previous.assignment(address.address());
     Optional<Choice> choice = Optional.ofNullable(choices.get(address.address()));
     Optional<EligibleNode> owner = choice.map(Choice::owner);
+    long epoch = epoch(address.address(), owner, before);
+    boolean held = speakers.isHeld(address);
+    Optional<String> absent =
+        speakers
+            .absentOwner(address.address())
+            .filter(node -> held || node.equals(owner.orElseThrow().node()));
+    if (absent.isPresent()) {
+      String stays = "stays on " + absent.get() + ", whose speaker is unreachable";
+      return new PlacedAddress(address, owner, held, epoch, stays, before);
+    }
     String reason = choice.map(this::report).orElse("nobody");
     String remark = address.reason().message().isEmpty() ? "" : ": " + address.reason().message();
     String preference =
@@ -216,12 +229,7 @@ final class Ownership {
             .flatMap(chosen -> explanations.ignoredPreference(address, chosen.owner().node()))
             .map("; "::concat)
             .orElse("");
-    return new PlacedAddress(
-        address,
-        owner,
-        epoch(address.address(), owner, before),
-        reason + remark + preference,
-        before);
+    return new PlacedAddress(address, owner, false, epoch, reason + remark + preference, before);
   }
 
   /** Records the events for the gate's verdict, and returns its explanation. */

@@ -6,7 +6,6 @@ import io.herald.model.config.Configuration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.plan.Assignment;
-import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.ServiceKey;
@@ -22,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -52,9 +52,8 @@ import java.util.stream.Stream;
  * it only the addresses that have changed. Rules that depend on time are applied to that input
  * beforehand. The result includes an explanation for each address, which operators see.
  *
- * <p>A node whose speaker has no report in the input counts as dead here, although it may only be
- * cut off or have its speaker restarted. The caller corrects the result for these cases with {@link
- * UnreachableOwners} and then {@link OwnersWithoutSpeaker}.
+ * <p>A node whose speaker is missing may only be cut off, or have its speaker restarted. {@link
+ * Presence} says what such a node keeps.
  */
 public final class Placement {
 
@@ -86,7 +85,7 @@ public final class Placement {
 
   private static PlacementResult noChange(Plan plan) {
     return new PlacementResult(
-        plan, new TreeMap<>(), new TreeMap<>(), Map.of(), Map.of(), List.of());
+        plan, plan, new TreeMap<>(), new TreeMap<>(), Map.of(), Map.of(), List.of());
   }
 
   /**
@@ -164,12 +163,19 @@ public final class Placement {
     byAddress(input)
         .forEach(
             (address, services) -> evaluatedAddresses.add(eligibility.evaluate(address, services)));
-    Ownership ownership = new Ownership(input, settings.node(), load);
+    Ownership ownership = new Ownership(input, eligibility.speakers(), settings.node(), load);
     List<PlacedAddress> all = ownership.place(evaluatedAddresses);
     Standbys standbys = new Standbys(all, ownership.addressCounts(), load);
     all.forEach(placed -> record(placed, standbys, load));
+    Assignments entries = new Assignments(eligibility, standbys, settings.maxCandidates());
+    List<Assignment> observed = all.stream().map(entries::observed).toList();
+    boolean complete = input.missing().nodes().isEmpty();
     List<Assignment> assignments =
-        all.stream().map(placed -> assignment(placed, standbys, settings.maxCandidates())).toList();
+        complete
+            ? observed
+            : IntStream.range(0, all.size())
+                .mapToObj(i -> entries.planned(all.get(i), observed.get(i)))
+                .toList();
     TreeMap<IpAddress, String> explanations = new TreeMap<>();
     all.forEach(placed -> explanations.put(placed.address(), placed.reason()));
     List<Event> events =
@@ -180,22 +186,31 @@ public final class Placement {
     Plan plan = Plan.of(version, assignments, ranges(configuration)).sharing(input.previous());
     SortedMap<IpAddress, Unannounced> addresses = unannounced(all);
     Map<ServiceKey, Unannounced> services = unannouncedServices(all);
-    for (PlacedAddress placed : all) {
-      placed
-          .owner()
-          .filter(owner -> !placed.evaluated().isUnready())
-          .flatMap(owner -> eligibility.whyUnserved(placed.evaluated(), owner.node()))
+    for (int i = 0; i < all.size(); i++) {
+      IpAddress address = all.get(i).address();
+      boolean held = all.get(i).held();
+      Set<ServiceKey> served = assignments.get(i).services();
+      eligibility
+          .whyUnserved(all.get(i))
           .ifPresent(
               why -> {
-                addresses.put(placed.address(), why);
-                placed
-                    .services()
-                    .forEach(
-                        service -> services.putIfAbsent(service, why.unservedAt(placed.address())));
+                addresses.put(address, why);
+                served.forEach(
+                    service ->
+                        services.merge(
+                            service,
+                            why.unservedAt(address),
+                            (first, next) -> held ? next : first));
               });
     }
     return new PlacementResult(
-        plan, explanations, addresses, services, ownership.nodesWithLocalPods(), events);
+        plan,
+        complete ? plan : Plan.of(version, observed, plan.pools()),
+        explanations,
+        addresses,
+        services,
+        ownership.nodesWithLocalPods(),
+        events);
   }
 
   private static void record(PlacedAddress placed, Standbys standbys, NodeLoad load) {
@@ -228,34 +243,6 @@ public final class Placement {
     Map<ServiceKey, Unannounced> unannounced = new HashMap<>();
     all.forEach(placed -> placed.unannounced().forEach(unannounced::putIfAbsent));
     return unannounced;
-  }
-
-  private static Assignment assignment(PlacedAddress placed, Standbys standbys, int maxCandidates) {
-    List<Candidate> candidates = new ArrayList<>();
-    placed.owner().map(EligibleNode::asCandidate).ifPresent(candidates::add);
-    boolean unready = placed.evaluated().isUnready();
-    standbys.of(placed.address()).stream()
-        .limit(unready ? 0 : maxCandidates - 1L)
-        .map(EligibleNode::asCandidate)
-        .forEach(candidates::add);
-    boolean retiring =
-        candidates.size() > 1
-            && placed
-                .owner()
-                .flatMap(owner -> placed.evaluated().retiring(owner.node()))
-                .isPresent();
-    List<Candidate> fallbacks = placed.evaluated().eligibleNodes().possibleStandbys();
-    Optional<String> owner = placed.owner().map(EligibleNode::node);
-    return new Assignment(
-        placed.address(),
-        placed.services(),
-        candidates,
-        placed.epoch(),
-        retiring,
-        unready || candidates.containsAll(fallbacks) ? List.of() : fallbacks,
-        placed.previous().map(before -> before.formerOwnersAfterMoveTo(owner)).orElse(List.of()),
-        unready,
-        placed.evaluated().connections());
   }
 
   private static SortedMap<IpAddress, SortedSet<ServiceKey>> byAddress(PlacementInput input) {

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 /**
  * The inputs for computing a {@link Plan}, which says which node announces each address.
  *
- * @param speakers the reports of the live speakers. A node without a report counts as dead, so a
- *     new allocator must wait for the reports of all cluster members before it makes its first plan
+ * @param speakers the reports of the live speakers. A node that is neither here nor in {@code
+ *     missing} counts as dead, so a new allocator must wait for the reports of all cluster members
+ *     before it makes its first plan
  * @param previous the current plan, which the result replaces
  * @param claims the speakers' reports of addresses that they announce ahead of the plan, as after a
  *     takeover
@@ -30,6 +31,7 @@ public record PlacementInput(
     ClusterSnapshot snapshot,
     Map<ServiceKey, List<IpAddress>> addressesByService,
     List<SpeakerReport> speakers,
+    MissingSpeakers missing,
     Plan previous,
     Set<Claim> claims,
     Set<IpAddress> inUse,
@@ -38,8 +40,8 @@ public record PlacementInput(
     Set<IpAddress> placedEarly) {
 
   /**
-   * Creates an input in which the components after {@code claims} are empty, for callers that do
-   * not track the cluster over time.
+   * Creates an input in which no speaker is missing and the components after {@code claims} are
+   * empty, for callers that do not track the cluster over time.
    */
   public PlacementInput(
       ClusterSnapshot snapshot,
@@ -51,6 +53,7 @@ public record PlacementInput(
         snapshot,
         addressesByService,
         speakers,
+        MissingSpeakers.NONE,
         previous,
         claims,
         Set.of(),
@@ -61,7 +64,7 @@ public record PlacementInput(
 
   PlacementInput withAddresses(Map<ServiceKey, List<IpAddress>> some) {
     return new PlacementInput(
-        snapshot, some, speakers, previous, claims, inUse, pods, unserved, placedEarly);
+        snapshot, some, speakers, missing, previous, claims, inUse, pods, unserved, placedEarly);
   }
 
   /** Returns the addresses about which this input says more than the snapshot and the plan do. */
@@ -78,6 +81,15 @@ public record PlacementInput(
    */
   public PlacementInput after(Plan plan) {
     return new PlacementInput(
-        snapshot, addressesByService, speakers, plan, Set.of(), Set.of(), pods, Map.of(), Set.of());
+        snapshot,
+        addressesByService,
+        speakers,
+        missing,
+        plan,
+        Set.of(),
+        Set.of(),
+        pods,
+        Map.of(),
+        Set.of());
   }
 }

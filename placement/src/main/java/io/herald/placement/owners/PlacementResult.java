@@ -11,6 +11,8 @@ import java.util.Set;
 /**
  * A {@link Plan}, which says which node announces each address, and the reasons for it.
  *
+ * @param observed the allocator's best guess at which nodes really announce. Unlike the plan, it
+ *     names the node that would take over from an owner that may be dead
  * @param explanations for each address, why it has this owner or no owner
  * @param unannounced the reason for each address that has no owner, or whose owner cannot serve it
  * @param unannouncedServices the reason for each Service that is not announced or not served at one
@@ -24,6 +26,7 @@ import java.util.Set;
  */
 public record PlacementResult(
     Plan plan,
+    Plan observed,
     Map<IpAddress, String> explanations,
     Map<IpAddress, Unannounced> unannounced,
     Map<ServiceKey, Unannounced> unannouncedServices,

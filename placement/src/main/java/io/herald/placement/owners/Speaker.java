@@ -8,11 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What placement needs to know about a node with a live speaker, taken from the speaker's report
- * and the Node object.
+ * What placement needs to know about a node that it ranks, taken from the speaker's report and the
+ * Node object.
  *
  * @param links the node's interfaces, as the speaker last reported them
- * @param reachable whether the allocator can reach the speaker. If not, its report may be outdated
+ * @param presence unless the speaker is reachable, its report may be outdated
  */
 record Speaker(
     String node,
@@ -21,9 +21,10 @@ record Speaker(
     boolean networkUnavailable,
     EligibleNode.Availability availability,
     boolean cordoned,
-    boolean reachable) {
+    Presence presence) {
 
-  static Speaker of(SpeakerReport report, @Nullable Node node, boolean ignoreExcludeLabel) {
+  static Speaker of(
+      SpeakerReport report, Presence presence, @Nullable Node node, boolean ignoreExcludeLabel) {
     return new Speaker(
         report.node(),
         node == null ? Map.of() : node.labels(),
@@ -31,6 +32,10 @@ record Speaker(
         node != null && node.networkUnavailable(),
         EligibleNode.Availability.of(node, report.leaving(), ignoreExcludeLabel),
         node != null && node.cordon().isPresent(),
-        !report.unreachable());
+        presence);
+  }
+
+  boolean reachable() {
+    return presence == Presence.REACHABLE;
   }
 }

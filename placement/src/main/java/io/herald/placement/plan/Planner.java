@@ -14,13 +14,12 @@ import io.herald.placement.incremental.Differences;
 import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.CrowdedAddresses;
 import io.herald.placement.owners.IncrementalPlacement;
-import io.herald.placement.owners.OwnersWithoutSpeaker;
+import io.herald.placement.owners.MissingSpeakers;
 import io.herald.placement.owners.Placement;
 import io.herald.placement.owners.PlacementInput;
 import io.herald.placement.owners.PlacementResult;
 import io.herald.placement.owners.PlacementSettings;
 import io.herald.placement.owners.Unannounced;
-import io.herald.placement.owners.UnreachableOwners;
 import io.herald.placement.plan.PlannerInput.SpeakerRoster;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,21 +108,15 @@ public final class Planner {
   public Planned place(PlannerInput now) {
     PlacementInput input = withHistory(now);
     PlanVersion version = nextVersion(now.term());
-    PlacementResult placed = placement.place(input, version);
-    PlacementResult withUnreachableOwners =
-        UnreachableOwners.keep(placed, input, now.speakers().missing(), settings);
-    OwnersWithoutSpeaker corrected =
-        OwnersWithoutSpeaker.correct(
-            placed, withUnreachableOwners, input, now.speakers().missingOnLiveNodes(), settings);
-    PlacementResult result = corrected.result();
+    PlacementResult result = placement.place(input, version);
     stablePods.update(result.nodesWithLocalPods(), now.nanos());
     for (IpAddress address : input.unserved().keySet()) {
       plan.assignment(address)
           .flatMap(Assignment::owner)
           .ifPresent(owner -> stablePods.avoid(address, owner.node()));
     }
-    if (!sameAddresses(corrected.observedPlan(), observedPlan)) {
-      observedPlan = corrected.observedPlan();
+    if (!sameAddresses(result.observed(), observedPlan)) {
+      observedPlan = result.observed();
     }
     List<ProbeTarget> targets = probeTargets.update(input, result.plan(), now.routed());
     boolean changed = !sameAddresses(result.plan(), plan) || !targets.equals(plan.probeTargets());
@@ -153,6 +146,7 @@ public final class Planner {
         snapshot,
         now.addresses(),
         speakers.live(),
+        new MissingSpeakers(speakers.missing(), speakers.missingOnLiveNodes()),
         plan,
         now.claims(),
         Set.copyOf(now.inUse()),

@@ -76,7 +76,7 @@ final class Site {
       new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "n1");
   PlacementResult result =
       new PlacementResult(
-          Plan.EMPTY, new TreeMap<>(), new TreeMap<>(), Map.of(), Map.of(), List.of());
+          Plan.EMPTY, Plan.EMPTY, new TreeMap<>(), new TreeMap<>(), Map.of(), Map.of(), List.of());
 
   static Site with(String... names) {
     Site site = new Site();
@@ -169,6 +169,13 @@ final class Site {
   /** Removes the speaker and keeps the Node object. */
   Site dies(String name) {
     speakers.remove(name);
+    return this;
+  }
+
+  /** Stops the speaker of a node that stays alive, so that stand-ins answer for it. */
+  Site replacedSpeaker(String name) {
+    Optional.ofNullable(speakers.remove(name)).ifPresent(speakersDown::add);
+    missing.add(name);
     return this;
   }
 
@@ -286,6 +293,7 @@ final class Site {
         cordons.addTo(snapshot(), plan, speakers.values()),
         held,
         new ArrayList<>(speakers.values()),
+        new MissingSpeakers(missing, speakersDown),
         plan,
         claims,
         inUse,

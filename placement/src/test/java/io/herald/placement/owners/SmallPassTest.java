@@ -86,8 +86,12 @@ class SmallPassTest {
       case 14 -> {
         site.missing.forEach(site::node);
         site.missing.clear();
+        site.speakersDown.clear();
         if (random.nextBoolean()) {
           site.dies(node).missing.add(node);
+        }
+        if (random.nextBoolean()) {
+          site.replacedSpeaker(NODES.get(random.nextInt(NODES.size())));
         }
       }
       case 15, 16 -> site.servingOn(name, node, "n1");
@@ -107,6 +111,20 @@ class SmallPassTest {
 
     assertThat(site.load().values()).containsOnly(3L);
     assertThat(site.explanation("192.168.1.0")).isSameAs(explanation);
+  }
+
+  @Example
+  void ownersSpeakerIsReplaced_passesStaySmall() {
+    Site site = Site.with("n1", "n2", "n3").services(8).place();
+    String address = "192.168.1.0";
+    Planner planner = site.planner(false);
+    site.replacedSpeaker(site.owner(address)).place(planner, 0);
+    site.place(planner, 1);
+    String explanation = site.explanation(address);
+
+    site.services(9).place(planner, 2);
+
+    assertThat(site.explanation(address)).endsWith("unreachable").isSameAs(explanation);
   }
 
   /**

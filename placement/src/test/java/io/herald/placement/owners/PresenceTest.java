@@ -9,10 +9,14 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.placement.plan.Planner;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class UnreachableOwnersTest {
+class PresenceTest {
 
   private static final String VIP = "192.168.1.210";
 
@@ -108,6 +112,66 @@ class UnreachableOwnersTest {
     }
   }
 
+  /** The speakers of "a" and "b" are down, and stand-ins answer for both nodes. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          what                                | serving | terminating | after | explanation
+          only the other one has a pod        | b       |             | b     | b took over from a, which may not announce it any more
+          a node with a speaker has one too   | b c     |             | c b   | c took over from a, which may not announce it any more
+          only the other one has a better pod | a b c   | a c         | a c b | stays on a, whose speaker is unreachable
+          """,
+      useHeadersInDisplayName = true)
+  void twoSpeakersAreReplaced_ownerAndExplanationAgree(
+      String what, String serving, String terminating, String after, String explanation) {
+    Site site = Site.with("a", "b", "c").service(service("s").local(), VIP);
+    site.servingOn("s", names(serving)).terminatingOn("s", names(terminating));
+    site.plan = planned("s", "a", "b", "c");
+
+    site.replacedSpeaker("a").replacedSpeaker("b").place();
+
+    assertThat(site.candidates(VIP)).containsExactly(names(after));
+    assertThat(site.explanation(VIP)).isEqualTo(explanation);
+    assertThat(site.silence()).isEmpty();
+    Plan once = site.plan;
+    assertThat(site.place().plan.sameContent(once)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, b", "true, nobody"})
+  void onlyPodMovesToAReplacedNode_addressIsWithdrawnAndThenFollows_unlessTheNodeShutsDown(
+      boolean shutsDown, String owner) {
+    Site site = Site.with("a", "b").servingOn("s", "b").service(service("s").local(), VIP);
+    site.plan = planned("s", "a");
+    if (shutsDown) {
+      site.leavingNode("b");
+    }
+
+    assertThat(site.replacedSpeaker("b").place().owner(VIP)).isEqualTo("nobody");
+    assertThat(site.place().owner(VIP)).isEqualTo(owner);
+    assertThat(site.place().owner(VIP)).isEqualTo(owner);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, b", "true, a"})
+  void spreadAddress_leavesAReplacedOwner_butOnlyForAHealthyNode(boolean fails, String owner) {
+    var spread = new ServiceCondition(ServiceCondition.SPREAD, true, "Spread", "");
+    Site site = Site.with("a", "b");
+    site.service(
+        service("s")
+            .annotation("herald.io/spread", "true")
+            .conditions(Map.of(spread.type(), spread)),
+        VIP);
+    site.plan = planned("s", "a", "b");
+    var failure = Optional.of(NodeFailure.of(NodeFailure.Check.KUBELET)).filter(unused -> fails);
+    site.nodes.computeIfPresent(
+        "b", (name, node) -> node.observed(failure, List.of(), Optional.empty()));
+
+    assertThat(site.replacedSpeaker("a").place().owner(VIP)).isEqualTo(owner);
+  }
+
   /** Node "a" is retiring, and its successor "b" is unreachable. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -167,11 +231,8 @@ class UnreachableOwnersTest {
   /** Makes the next plan, without the unreachable speakers. */
   private static Site place(Site site, String... missingSpeakers) {
     Stream.of(missingSpeakers).forEach(site::dies);
-    PlacementInput input = site.input();
-    PlacementResult made = Placement.place(input, site.settings, site.plan.version().next());
-    site.result = UnreachableOwners.keep(made, input, Set.of(missingSpeakers), site.settings);
-    site.plan = site.result.plan();
-    return site;
+    site.missing.addAll(List.of(missingSpeakers));
+    return site.place();
   }
 
   @Test
