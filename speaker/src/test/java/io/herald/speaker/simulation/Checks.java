@@ -2,6 +2,7 @@ package io.herald.speaker.simulation;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -10,18 +11,6 @@ import java.util.Map;
 
 /** The invariants, which are checked every few milliseconds. */
 final class Checks {
-  /**
-   * The longest time that two nodes may both answer, if frames pass between them and neither is
-   * paused.
-   */
-  static final long TWO_ANSWERERS = 2000 * World.MS;
-
-  /**
-   * The same limit for two nodes that are connected only by the LAN, each of which may have its own
-   * plan.
-   */
-  static final long TWO_APART = 5000 * World.MS;
-
   static final long EVERY = 5 * World.MS;
 
   private static final long NOT = -1;
@@ -31,18 +20,15 @@ final class Checks {
   /** Whether a machine answers in the current sample, by address and machine. */
   private final boolean[][] answers;
 
-  /** The start times, by address and machine, or by address and two machines. */
+  /** The start times, by address and machine. */
   private final long[][] darkSince;
 
-  private final long[][][] twoSince;
-  private final long[][][] twoApartSince;
+  final TwoAnswerers twoAnswerers;
   private long disturbedAt;
   private Disturbance latest = Disturbance.SEVERAL;
 
   /** The longest unanswered time, by disturbance. */
   final long[] worstDark = new long[Disturbance.values().length];
-
-  long worstTwoAnswerers;
 
   Checks(World world) {
     this.world = world;
@@ -50,14 +36,9 @@ final class Checks {
     int machines = world.machines.size();
     answers = new boolean[addresses][machines];
     darkSince = new long[addresses][machines];
-    twoSince = new long[addresses][machines][machines];
-    twoApartSince = new long[addresses][machines][machines];
+    twoAnswerers = new TwoAnswerers(world);
     for (int address = 0; address < addresses; address++) {
       Arrays.fill(darkSince[address], NOT);
-      for (int machine = 0; machine < machines; machine++) {
-        Arrays.fill(twoSince[address][machine], NOT);
-        Arrays.fill(twoApartSince[address][machine], NOT);
-      }
     }
     world.after(EVERY, this::look);
   }
@@ -70,6 +51,7 @@ final class Checks {
   private void look() {
     world.after(EVERY, this::look);
     world.epochs.look();
+    world.addresses.forEach(twoAnswerers::look);
     for (int address = 0; address < answers.length; address++) {
       for (Machine machine : world.machines) {
         answers[address][machine.index] = machine.answers(world.addresses.get(address));
@@ -79,24 +61,7 @@ final class Checks {
       List<Machine> heard = machine.awake() ? heardBy(machine) : List.of();
       for (int address = 0; address < answers.length; address++) {
         lookForDarkness(address, machine, heard);
-        for (int other = machine.index + 1; other < world.machines.size(); other++) {
-          lookForTwo(address, machine, world.machines.get(other));
-        }
       }
-    }
-  }
-
-  private void lookForTwo(int number, Machine one, Machine other) {
-    IpAddress address = world.addresses.get(number);
-    boolean both =
-        answers[number][one.index] && answers[number][other.index] && world.share(one, other);
-    boolean whole = both && world.loss == 0 && world.connected(one, other);
-    long lasted = lasted(twoSince[number][one.index], other.index, whole);
-    worstTwoAnswerers = Math.max(worstTwoAnswerers, lasted);
-    boolean apart = both && world.meetOnTheLanOnly(one, other);
-    long lastedApart = lasted(twoApartSince[number][one.index], other.index, apart);
-    if (lasted > TWO_ANSWERERS || lastedApart > TWO_APART) {
-      throw new Violation(one + " and " + other + " both answer for " + address);
     }
   }
 
@@ -195,15 +160,33 @@ final class Checks {
    */
   void converged() {
     for (IpAddress address : world.addresses) {
-      List<Machine> answerers =
-          world.machines.stream().filter(machine -> machine.answers(address)).toList();
-      if (answerers.size() != 1) {
-        throw new Violation("in the end " + answerers + " answer for " + address);
+      followsThePlan(world, address);
+      if (world.machines.stream().noneMatch(machine -> machine.answers(address))) {
+        throw new Violation("in the end no node answers for " + address);
       }
-      Machine answerer = answerers.get(0);
-      Assignment plan = answerer.speaker.plan().assignment(address).orElseThrow();
-      if (!plan.isOwnedBy(answerer.name)) {
-        throw new Violation("in the end " + answerer + " answers, and the plan says " + plan);
+    }
+  }
+
+  /** Checks that the plan's owner answers for an address, if it has one, and no other node. */
+  static void followsThePlan(World world, IpAddress address) {
+    List<String> answerers =
+        world.machines.stream().filter(it -> it.answers(address)).map(it -> it.name).toList();
+    for (Machine machine : world.machines) {
+      if (machine.running) {
+        List<String> owner =
+            machine
+                .speaker
+                .plan()
+                .assignment(address)
+                .flatMap(Assignment::owner)
+                .map(Candidate::node)
+                .stream()
+                .toList();
+        if (!answerers.equals(owner)) {
+          throw new Violation(
+              "in the end %s answer for %s, and the plan of %s says %s"
+                  .formatted(answerers, address, machine, owner));
+        }
       }
     }
   }

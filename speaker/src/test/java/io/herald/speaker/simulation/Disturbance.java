@@ -1,6 +1,7 @@
 package io.herald.speaker.simulation;
 
 import io.herald.health.heartbeat.HeartbeatSettings;
+import io.herald.model.report.IpConnectivity;
 import io.herald.speaker.settings.Settings;
 import java.time.Duration;
 
@@ -26,7 +27,7 @@ enum Disturbance {
   MESH,
   /** Heartbeats are missing, but the node's kernel answers for the process. */
   PAUSED,
-  /** The node reports the change immediately. */
+  /** The node reports the change after a grace period. */
   CARRIER,
   /**
    * The new owner answers before the old one stops, and the old one has no addresses left when its
@@ -65,7 +66,8 @@ enum Disturbance {
         switch (this) {
           case KILLED ->
               liveness.heartbeatInterval().plus(HeartbeatSettings.CONFIRM_TIMEOUT).plus(wait);
-          case RESTARTED, CARRIER -> wait;
+          case RESTARTED -> wait;
+          case CARRIER -> IpConnectivity.GRACE_PERIOD.plus(wait);
           case POWER_OFF, LINK, ONE_WAY, PARTITION ->
               liveness.heartbeatDeadline().plus(wait).plus(LAN_CHECK);
           case PAUSED -> liveness.stalledDeadline().plus(wait);

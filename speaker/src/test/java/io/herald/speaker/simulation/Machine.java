@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** A node that can be powered on and off, with one process that can run, pause and die. */
@@ -69,6 +70,9 @@ public final class Machine {
   /** The time that the actors need to process the messages that arrived during a pause. */
   private static final long CATCHING_UP = 20 * World.MS;
 
+  /** The side of a partition that the machine is on. See {@link World#split}. */
+  int side;
+
   /** The number of boots since the first one. */
   public int boots;
 
@@ -110,8 +114,6 @@ public final class Machine {
     Plan stored = cluster.plan();
     cluster = new ClusterState();
     boot();
-    carrier = true;
-    record(Outage.Kind.NO_CARRIER, false);
     running = true;
     storedInBoot = boots;
     record(Outage.Kind.NO_SPEAKER, false);
@@ -128,6 +130,20 @@ public final class Machine {
     }
     speaker.start();
     peers.scheduleWake();
+  }
+
+  /** Starts the speaker after {@code delay}, as soon as the kubelet runs and {@code possible}. */
+  void startSpeaker(long delay, BooleanSupplier possible) {
+    inKernel(
+        delay,
+        () -> {
+          if (runsProcesses() && possible.getAsBoolean()) {
+            world.note(name, "starts its speaker");
+            start();
+          } else {
+            startSpeaker(1000 * World.MS, possible);
+          }
+        });
   }
 
   private void join() {

@@ -65,7 +65,7 @@ class MeshCutTest {
       World world = cut(seed, Bug.NONE);
       world.run(seed * 2_000 * World.MS);
       world.machines.get(0).pause(1_200 * World.MS);
-      world.run(1_200 * World.MS + Checks.TWO_APART);
+      world.run(1_200 * World.MS + TwoAnswerers.APART);
       assertThat(new Checks(world).answerers().values())
           .as("seed %d%n%s", seed, world.timeline)
           .hasSize(world.addresses.size())

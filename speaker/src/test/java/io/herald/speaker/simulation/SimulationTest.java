@@ -44,7 +44,7 @@ class SimulationTest {
     for (long seed = first; seed < first + seeds; seed++) {
       Outcome outcome = simulate(seed, Bug.NONE);
       steps += outcome.world().steps;
-      two = Math.max(two, outcome.checks().worstTwoAnswerers);
+      two = Math.max(two, outcome.checks().twoAnswerers.worst);
       for (Disturbance kind : Disturbance.values()) {
         dark.merge(kind, outcome.checks().worstDark[kind.ordinal()], Math::max);
       }

@@ -348,6 +348,6 @@ public final class Speaker {
     elector.stop();
     membership.leave();
     machine.kill();
-    world.after(1_000 * World.MS, machine::start);
+    machine.startSpeaker(1_000 * World.MS, () -> true);
   }
 }

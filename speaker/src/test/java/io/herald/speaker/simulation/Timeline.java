@@ -1,10 +1,13 @@
 package io.herald.speaker.simulation;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The most recent events, for diagnosing a failure. */
+/** All faults and changes of a run, and its most recent other events, for diagnosing a failure. */
 public final class Timeline {
   private static final int KEPT = 120;
 
@@ -17,18 +20,25 @@ public final class Timeline {
 
   private final Deque<Line> lines = new ArrayDeque<>();
 
+  private final List<Line> earlierSteps = new ArrayList<>();
+
   void add(long nanos, String who, String what) {
     lines.add(new Line(nanos, who, what));
     if (Trace.ON) {
       Trace.print(lines.getLast().toString());
     }
     if (lines.size() > KEPT) {
-      lines.remove();
+      Line oldest = lines.remove();
+      if (oldest.who.equals("*")) {
+        earlierSteps.add(oldest);
+      }
     }
   }
 
   @Override
   public String toString() {
-    return lines.stream().map(Line::toString).collect(Collectors.joining("\n"));
+    return Stream.concat(earlierSteps.stream(), lines.stream())
+        .map(Line::toString)
+        .collect(Collectors.joining("\n"));
   }
 }

@@ -33,6 +33,16 @@ public class VirtualTime {
     at(now + delay, action);
   }
 
+  /** Runs an action after each {@code interval}, for the rest of the run. */
+  public void every(long interval, Runnable action) {
+    after(
+        interval,
+        () -> {
+          every(interval, action);
+          action.run();
+        });
+  }
+
   public void run(long nanos) {
     Trace.simulating(() -> runUntil(now + nanos));
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /** Nodes, and the network between them. */
@@ -160,13 +161,23 @@ public final class World extends VirtualTime {
     }
   }
 
+  /** Puts each machine on one side of a partition. The clients and the router are on side 0. */
+  void split(ToIntFunction<Machine> sideOf) {
+    machines.forEach(machine -> machine.side = sideOf.applyAsInt(machine));
+    for (Machine one : machines) {
+      for (Machine other : machines) {
+        setCut(one.index, other.index, one.side != other.side);
+      }
+    }
+  }
+
   private boolean hasCut(int node) {
     return IntStream.range(0, cut.length).anyMatch(other -> cut[node][other] || cut[other][node]);
   }
 
   /** Returns whether frames pass between the clients and a machine. */
   public boolean reachesClients(Machine machine) {
-    return machine.isOnline() && machine.carrier;
+    return machine.isOnline() && machine.carrier && machine.side == 0;
   }
 
   /** Adds a host to the LAN, and returns its ARP cache. */
@@ -185,6 +196,7 @@ public final class World extends VirtualTime {
 
   /** Restores only the LAN. */
   void mendLan() {
+    machines.forEach(machine -> machine.side = 0);
     for (boolean[] ways : lanCut) {
       Arrays.fill(ways, false);
     }
