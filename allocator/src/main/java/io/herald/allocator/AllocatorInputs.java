@@ -8,7 +8,6 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
-import io.herald.placement.history.BriefSilences;
 import io.herald.placement.history.LocalTraffic;
 import io.herald.placement.history.ObservedNodes;
 import io.herald.placement.plan.PlannerInput.SpeakerRoster;
@@ -44,7 +43,6 @@ final class AllocatorInputs {
 
   private final LongSupplier nanoTime;
   private final LocalTraffic localTraffic = new LocalTraffic();
-  private final BriefSilences briefSilences = new BriefSilences();
   private final ObservedNodes observedNodes = new ObservedNodes();
   private Optional<ClusterSnapshot> snapshot = Optional.empty();
   private Map<String, SpeakerReport> speakers = Map.of();
@@ -108,7 +106,8 @@ final class AllocatorInputs {
     }
     boolean unchanged =
         live.missingOnLiveNodes(next).equals(live.missingOnLiveNodes(before))
-            && next.down().equals(before.down());
+            && next.down().equals(before.down())
+            && next.failedNodes().equals(before.failedNodes());
     return unchanged ? Urgency.NO_PASS : Urgency.THROTTLED_PASS;
   }
 
@@ -123,24 +122,16 @@ final class AllocatorInputs {
 
   /**
    * Returns the API server's snapshot with what Herald has observed itself. Nodes get their
-   * interfaces and failed health checks, briefly silent nodes are tolerated, and new pods are left
-   * out until their node's kube-proxy sends traffic to them.
-   *
-   * @param self the name of this node
+   * interfaces and failed health checks, and new pods are left out until their node's kube-proxy
+   * sends traffic to them.
    */
-  ClusterSnapshot addObservations(ClusterSnapshot read, Plan plan, String self) {
+  ClusterSnapshot addObservations(ClusterSnapshot read, Plan plan) {
     long now = nanoTime.getAsLong();
-    // ObservedNodes comes first, because it would take the other two's edits for changes that a
+    // ObservedNodes comes first, because it would take LocalTraffic's edits for changes that a
     // proxy can miss.
     ClusterSnapshot observed =
         observedNodes.addTo(read, live.links(), view.failures(), speakers.values(), now);
-    return localTraffic.withoutUnverified(
-        briefSilences.addTo(observed, plan, view, self, now), plan);
-  }
-
-  /** Returns whether a node keeps addresses only because it is silent or has just returned. */
-  boolean toleratesSilence() {
-    return briefSilences.toleratesAny();
+    return localTraffic.withoutUnverified(observed, plan);
   }
 
   /**
@@ -195,7 +186,8 @@ final class AllocatorInputs {
         expected,
         missingSpeakers(),
         live.missingOnLiveNodes(view),
-        view.silentNodes());
+        view.silentNodes(),
+        view.failedNodes());
   }
 
   boolean haveAllReported() {

@@ -181,11 +181,7 @@ final class PassRunner {
    */
   private ClusterSnapshot observeCluster(AllocatorState state) {
     ClusterSnapshot observed =
-        inputs.addObservations(
-            inputs.snapshot().orElseThrow(), planner.orElseThrow().plan(), settings.node());
-    if (inputs.toleratesSilence()) {
-      schedule.requestLater();
-    }
+        inputs.addObservations(inputs.snapshot().orElseThrow(), planner.orElseThrow().plan());
     reporter.reportKubeProxies(observed);
     Collection<SpeakerReport> speakers = inputs.speakers().values();
     PoolFacts facts =

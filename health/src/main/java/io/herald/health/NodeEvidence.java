@@ -168,4 +168,12 @@ public sealed interface NodeEvidence {
       nodes.stalled(node);
     }
   }
+
+  /** The names of the nodes that a vote of the speakers has found dead. */
+  record DeclaredDead(Set<String> names) implements NodeEvidence {
+    @Override
+    public void addTo(NodeStates nodes) {
+      nodes.declaredDead(names);
+    }
+  }
 }

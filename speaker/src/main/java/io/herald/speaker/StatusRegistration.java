@@ -125,14 +125,9 @@ final class StatusRegistration {
   private void prematureTakeovers() {
     var premature =
         new PrematureTakeovers(
+            settings.node().name(),
             components.clusterState,
             settings.liveness().takeover(),
-            (formerOwner, family) ->
-                components
-                    .nodeRules()
-                    .filter(
-                        rules -> rules.connectionRules().ringStatus().reaches(formerOwner, family))
-                    .isPresent(),
             message -> NodeEvents.warn(settings, EventReason.PREMATURE_TAKEOVER, message),
             System::nanoTime);
     speakerState.takeoverListener(premature);

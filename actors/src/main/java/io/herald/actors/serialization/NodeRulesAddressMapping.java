@@ -76,6 +76,7 @@ final class NodeRulesAddressMapping {
             .setProtocol(port.port().protocol())
             .setPort(port.port().port())
             .setSelective(port.selective())
+            .setWithoutUdpSessions(!port.udpSessions())
             .setWithoutAffinity(port.selective() && !port.affinity());
     for (NodeRulesAddress.Pod pod : port.pods()) {
       builder.addPods(
@@ -147,6 +148,7 @@ final class NodeRulesAddressMapping {
         new ServicePort(port.getProtocol(), port.getPort()),
         port.getSelective(),
         port.getSelective() && !port.getWithoutAffinity(),
+        !port.getWithoutUdpSessions(),
         port.getPodsList().stream()
             .map(
                 pod ->

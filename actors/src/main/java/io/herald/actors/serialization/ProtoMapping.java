@@ -15,7 +15,6 @@ import io.herald.model.net.IpRange;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
-import io.herald.model.plan.Assignment.Connections;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
@@ -41,10 +40,6 @@ import java.util.stream.Stream;
  * and back.
  */
 final class ProtoMapping {
-
-  /** The kinds of connections, in the order of their numbers in the messages. */
-  private static final List<Connections> CONNECTIONS =
-      List.of(Connections.TCP, Connections.SCTP, Connections.NONE);
 
   private ProtoMapping() {}
 
@@ -121,8 +116,8 @@ final class ProtoMapping {
             .setEpoch(assignment.epoch())
             .setRetiring(assignment.retiring())
             .setUnready(assignment.unready())
-            .setConnectionsValue(CONNECTIONS.indexOf(assignment.connections()))
             .addAllFormerOwners(assignment.formerOwners());
+    SessionsMapping.write(assignment.sessions(), builder);
     assignment.services().forEach(service -> builder.addServices(toProto(service)));
     assignment.candidates().forEach(candidate -> builder.addCandidates(toProto(candidate)));
     return builder.build();
@@ -149,7 +144,7 @@ final class ProtoMapping {
         fallbacks,
         assignment.getFormerOwnersList(),
         assignment.getUnready(),
-        CheckMapping.numbered(CONNECTIONS, assignment.getConnectionsValue(), Connections.TCP));
+        SessionsMapping.read(assignment));
   }
 
   private static io.herald.actors.serialization.proto.Candidate toProto(Candidate candidate) {

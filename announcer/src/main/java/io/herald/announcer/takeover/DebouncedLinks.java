@@ -2,6 +2,7 @@ package io.herald.announcer.takeover;
 
 import io.herald.model.net.Cidr;
 import io.herald.model.net.Link;
+import io.herald.model.nodes.Downtime;
 import io.herald.model.report.IpConnectivity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
  * Debounces the state of this node's interfaces before the speaker reports it to the cluster. A new
  * carrier, IP address, route or interface is reported at once, but a lost one only after at least
  * {@link IpConnectivity#GRACE_PERIOD}. The allocator moves addresses according to these reports and
- * does not move them back, so even a brief loss would move them permanently. Not thread-safe.
+ * does not move them back, so even a brief loss would move them permanently. Brief losses add up,
+ * though; see {@link Downtime}. Not thread-safe.
  */
 public final class DebouncedLinks {
 
@@ -43,6 +45,7 @@ public final class DebouncedLinks {
    */
   private final Map<Feature, Long> missingSince = new HashMap<>();
 
+  private final Map<Feature, Downtime> earlierLosses = new HashMap<>();
   private Map<String, Link> reported = Map.of();
   private Duration tolerated = IpConnectivity.GRACE_PERIOD;
 
@@ -67,6 +70,7 @@ public final class DebouncedLinks {
           }
         });
     missingSince.keySet().removeIf(feature -> !next.containsKey(feature.link()));
+    earlierLosses.values().removeIf(downtime -> downtime.expire(tolerated, now));
     reported = next;
     return List.copyOf(next.values());
   }
@@ -78,7 +82,7 @@ public final class DebouncedLinks {
 
   private Link debounce(Link seen, Optional<Link> before, long now) {
     String name = seen.name();
-    missingSince.remove(new Feature(name, LinkState.INTERFACE));
+    endWait(new Feature(name, LinkState.INTERFACE), now);
     boolean carrier =
         has(name, LinkState.CARRIER, seen.carrier(), before.filter(Link::carrier).isPresent(), now);
     List<Cidr> had = before.map(Link::subnets).orElse(List.of());
@@ -95,9 +99,9 @@ public final class DebouncedLinks {
         unrouted.add(subnet);
       }
     }
-    missingSince
-        .keySet()
-        .removeIf(feature -> feature.link().equals(name) && isBack(feature.what(), seen));
+    List.copyOf(missingSince.keySet()).stream()
+        .filter(feature -> feature.link().equals(name) && isBack(feature.what(), seen))
+        .forEach(feature -> endWait(feature, now));
     return new Link(
         name,
         seen.index(),
@@ -123,7 +127,7 @@ public final class DebouncedLinks {
    */
   private boolean has(String link, Object what, boolean has, boolean counted, long now) {
     if (has) {
-      missingSince.remove(new Feature(link, what));
+      endWait(new Feature(link, what), now);
       return true;
     }
     return counted && stillCounts(link, what, now);
@@ -132,10 +136,22 @@ public final class DebouncedLinks {
   private boolean stillCounts(String link, Object what, long now) {
     Feature feature = new Feature(link, what);
     long since = missingSince.computeIfAbsent(feature, unused -> now);
-    if (now - since < tolerated.toNanos()) {
+    if (!downtime(feature).proves(since, tolerated, now)) {
       return true;
     }
-    missingSince.remove(feature);
+    endWait(feature, now);
     return false;
+  }
+
+  /** Ends the wait for something that was missing, and remembers how long it has lasted. */
+  private void endWait(Feature feature, long now) {
+    Long since = missingSince.remove(feature);
+    if (since != null) {
+      downtime(feature).add(since, now);
+    }
+  }
+
+  private Downtime downtime(Feature feature) {
+    return earlierLosses.computeIfAbsent(feature, unused -> new Downtime());
   }
 }

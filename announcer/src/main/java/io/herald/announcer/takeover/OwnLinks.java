@@ -32,7 +32,7 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
 
   /** Returns whether an interface on which the address would be announced has a carrier. */
   public boolean hasCarrier(IpAddress address, LinkSelection selection) {
-    return links.isEmpty() || carries(links.get(), address, selection);
+    return links.isEmpty() || selection.hasCarrier(links.get(), address);
   }
 
   /**
@@ -64,20 +64,6 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
     return links
         .map(known -> IpConnectivity.of(known, selection, address))
         .orElse(IpConnectivity.COMPLETE);
-  }
-
-  /**
-   * Returns whether one of {@code links} is selected for the address, supports its IP family and
-   * has a carrier.
-   */
-  static boolean carries(List<Link> links, IpAddress address, LinkSelection selection) {
-    LinkSelection primary = selection.primary(links, address);
-    for (Link link : links) {
-      if (link.carrier() && suits(link, address, primary)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static boolean anySuits(List<Link> links, IpAddress address, LinkSelection selection) {

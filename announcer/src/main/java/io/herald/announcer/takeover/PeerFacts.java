@@ -9,10 +9,12 @@ import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.IpConnectivity;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.report.TakeoverHarm;
+import io.herald.model.sessions.MoveEffects;
+import io.herald.model.sessions.TakeoverHarm;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,16 +61,7 @@ public final class PeerFacts {
   private NodeView nodes = NodeView.EMPTY;
   private Map<String, NodeStatus> statuses = Map.of();
   private Map<String, NodeStatus> takeoverStatuses = Map.of();
-  private Map<String, NodeStatus> provenStatuses = Map.of();
   private Set<String> connected = Set.of();
-
-  /**
-   * For each node whose failure is unproven, the speakers' reports of the moment when it went down.
-   * Later reports no longer show that packets could be passed to that node.
-   */
-  private final Map<String, Map<String, SpeakerReport>> reportsBeforeSilence = new HashMap<>();
-
-  private Map<String, SpeakerReport> latestReports = Map.of();
 
   PeerFacts(String node, LongSupplier nanoTime) {
     this.node = node;
@@ -94,7 +87,6 @@ public final class PeerFacts {
           }
         });
     reports = all;
-    latestReports = next;
     return changed;
   }
 
@@ -114,17 +106,13 @@ public final class PeerFacts {
     next.nodes().forEach((other, entry) -> statuses.put(other, entry.status()));
     takeoverStatuses = new HashMap<>(statuses);
     takeoverStatuses.keySet().removeAll(next.awaited());
-    provenStatuses = new HashMap<>(takeoverStatuses);
-    provenStatuses.keySet().removeAll(next.unproven());
-    reportsBeforeSilence.keySet().retainAll(next.unproven());
-    next.unproven().forEach(other -> reportsBeforeSilence.putIfAbsent(other, latestReports));
     Set<String> changed = new TreeSet<>(statuses.keySet());
     changed.add(node);
     changed.removeIf(
         other ->
             before.status(other) == next.status(other)
                 && before.awaited().contains(other) == next.awaited().contains(other)
-                && before.unproven().contains(other) == next.unproven().contains(other)
+                && before.isUnproven(other) == next.isUnproven(other)
                 && Objects.equals(before.failures().get(other), next.failures().get(other)));
     return changed;
   }
@@ -136,22 +124,33 @@ public final class PeerFacts {
   /**
    * Returns the node statuses by which this node decides on a takeover. Nodes that seem dead but
    * are to keep their addresses for now, for example because this node may be the one that is cut
-   * off, are left out. So is an owner whose failure is unproven, if the takeover would cut
-   * connections. Their status is then unknown, and an owner of unknown status is not replaced.
+   * off, are left out. So are the owner and the competitor while they {@linkplain #keeps keep} the
+   * address. Their status is then unknown, and a node of unknown status is not replaced.
    */
-  Map<String, NodeStatus> takeoverStatuses(Assignment planned) {
-    boolean waits =
-        planned
-            .owner()
-            .map(owner -> reportsBeforeSilence.get(owner.node()))
-            .flatMap(
-                before ->
-                    planned
-                        .candidate(node)
-                        .map(self -> TakeoverHarm.of(planned, self, before, nodes::mayRun)))
-            .filter(TakeoverHarm::cutsConnections)
+  Map<String, NodeStatus> takeoverStatuses(Assignment planned, Optional<Claim> competitor) {
+    List<String> keeping =
+        Stream.concat(planned.lastOwner().stream(), competitor.map(Claim::node).stream())
+            .filter(holder -> keeps(planned, holder))
+            .toList();
+    if (keeping.isEmpty()) {
+      return takeoverStatuses;
+    }
+    Map<String, NodeStatus> others = new HashMap<>(takeoverStatuses);
+    keeping.forEach(others::remove);
+    return others;
+  }
+
+  /**
+   * Returns whether the node {@code holder}, which announced the address until its outage began,
+   * keeps it for now, because this node may take it over only with proof.
+   */
+  boolean keeps(Assignment planned, String holder) {
+    return nodes.isUnproven(holder)
+        && planned
+            .candidate(node)
+            .map(self -> MoveEffects.ofTakeover(planned, holder, self, Map.of(), nodes))
+            .filter(TakeoverHarm::needsProof)
             .isPresent();
-    return waits ? provenStatuses : takeoverStatuses;
   }
 
   public NodeView nodes() {
@@ -408,7 +407,7 @@ public final class PeerFacts {
    */
   private boolean couldAnswer(Candidate candidate, IpAddress address) {
     Reported known = reports.get(candidate.node());
-    return known == null || OwnLinks.carries(known.report().links(), address, candidate.links());
+    return known == null || candidate.links().hasCarrier(known.report().links(), address);
   }
 
   private boolean isUnchangedFor(String other, Duration time) {

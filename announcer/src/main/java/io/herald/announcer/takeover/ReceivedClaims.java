@@ -5,6 +5,7 @@ import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -34,6 +35,9 @@ final class ReceivedClaims {
   private final LongSupplier nanoTime;
   private final Map<IpAddress, Received> claims = new HashMap<>();
 
+  /** The last claims of the nodes that have an outage, and so cannot repeat them. */
+  private final Map<IpAddress, Claim> suspended = new HashMap<>();
+
   ReceivedClaims(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
@@ -49,16 +53,34 @@ final class ReceivedClaims {
             .filter(known -> !known.node().equals(claim.node()))
             .anyMatch(known -> ClaimOrder.outranks(known, claim));
     if (!outranked) {
+      suspended.remove(claim.address());
       claims.put(claim.address(), new Received(claim, nanoTime.getAsLong()));
     }
   }
 
-  void removeNode(String node) {
-    claims.values().removeIf(received -> received.claim().node().equals(node));
+  /** Sets the claims of a node whose speaker has gone down aside; see {@link #suspended}. */
+  void suspend(String node) {
+    for (IpAddress address : List.copyOf(claims.keySet())) {
+      if (claims.get(address).claim().node().equals(node)) {
+        recent(address).ifPresent(claim -> suspended.put(address, claim));
+        claims.remove(address);
+      }
+    }
+  }
+
+  /** Forgets the suspended claims of a node whose outage has ended or is proven. */
+  void removeSuspended(String node) {
+    suspended.values().removeIf(claim -> claim.node().equals(node));
+  }
+
+  /** Returns the claim with which a node announced the address until its outage began. */
+  Optional<Claim> suspended(IpAddress address) {
+    return Optional.ofNullable(suspended.get(address));
   }
 
   void removeObsolete(Plan plan) {
     claims.values().removeIf(received -> isObsolete(received.claim(), plan));
+    suspended.values().removeIf(claim -> isObsolete(claim, plan));
   }
 
   /**

@@ -27,7 +27,8 @@ import java.util.Set;
  *     possible after this node lost its carrier, was paused or restarted, and if the previous owner
  *     cannot have received the plan
  * @param competitor the highest claim of another node, by {@link ClaimOrder}. It is dropped when it
- *     is no longer repeated or its speaker has died, or else nobody would answer for the address
+ *     is no longer repeated, or else nobody would answer for the address. During an outage of its
+ *     node, it stays for as long as a takeover must wait
  * @param epochSeen the highest epoch that any node, including this one, is known to have used for
  *     the address; 0 for none
  * @param probe who answered the last ARP or NDP probe for the address

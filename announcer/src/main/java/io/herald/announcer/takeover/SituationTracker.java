@@ -153,7 +153,10 @@ public final class SituationTracker {
     Set<String> changed = peers.updateNodes(next);
     for (String other : changed) {
       if (peers.isDown(other)) {
-        competitors.removeNode(other);
+        competitors.suspend(other);
+      }
+      if (!next.isUnproven(other)) {
+        competitors.removeSuspended(other);
       }
       if (peers.isDown(other) || next.failures().containsKey(other)) {
         probeResults.invalidateSpeakers();
@@ -431,19 +434,30 @@ public final class SituationTracker {
             .orElse(LinkSelection.ALL);
     boolean failsCheck =
         assignment.filter(planned -> peers.failed(planned).contains(node)).isPresent();
+    Optional<Assignment> elsewhere = assignment.filter(unused -> announced.isEmpty());
+    // A node that has taken the address over keeps it through a short outage, like an owner.
+    Optional<Claim> competitor =
+        competitors
+            .current(address)
+            .or(
+                () ->
+                    elsewhere.flatMap(
+                        planned ->
+                            competitors
+                                .suspended(address)
+                                .filter(claim -> peers.keeps(planned, claim.node()))));
     return new Situation(
         node,
         assignment,
-        assignment
-            .filter(unused -> announced.isEmpty())
-            .map(peers::takeoverStatuses)
+        elsewhere
+            .map(planned -> peers.takeoverStatuses(planned, competitor))
             .orElse(peers.statuses()),
         assignment.map(peers::unable).orElse(Set.of()),
         assignment.flatMap(Assignment::owner).filter(peers::isSettledOwner).isPresent()
             && announced.filter(this::isFresh).isEmpty(),
         announced.map(own::markedClaim),
         assignment.filter(epochs::needsProbe).isPresent(),
-        competitors.current(address),
+        competitor,
         epochs.highestSeen(address),
         probeResults.of(address, plannedEpoch(address), nanoTime.getAsLong()),
         links.hasCarrier(address, selection),

@@ -7,6 +7,8 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.report.IpConnectivity;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +62,23 @@ class DebouncedLinksTest {
     assertThat(links.update(less, again + 2 * A_MOMENT)).isEqualTo(less);
     assertThat(links.isWaiting()).isFalse();
     assertThat(links.update(WHOLE, again + 2 * A_MOMENT + 1)).isEqualTo(WHOLE);
+  }
+
+  @ParameterizedTest
+  @MethodSource("losses")
+  void briefLosses_addUp(List<Link> less) {
+    DebouncedLinks links = new DebouncedLinks();
+    links.delayLosses(Duration.ofMillis(4800));
+    List<Integer> reported = new ArrayList<>();
+
+    for (int second = 0; second < 40; second++) {
+      long now = Duration.ofSeconds(second).toNanos();
+      if (!links.update(second % 5 == 0 ? WHOLE : less, now).equals(WHOLE)) {
+        reported.add(second);
+      }
+    }
+
+    assertThat(reported).containsExactly(38, 39);
   }
 
   @ParameterizedTest

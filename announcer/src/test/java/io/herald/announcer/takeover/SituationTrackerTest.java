@@ -8,14 +8,16 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.Outage;
 import io.herald.model.plan.Assignment;
-import io.herald.model.plan.Assignment.Connections;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.plan.SessionKind;
+import io.herald.model.plan.Sessions;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -754,21 +757,44 @@ class SituationTrackerTest {
 
   /** The standby stops reporting that it reaches the owner 2 s into the silence. */
   @ParameterizedTest
-  @CsvSource({"TCP, a, true", "TCP, c, false", "NONE, c, true", "SCTP, a, false"})
-  void silentOwner_isTakenOverBeforeTheProof_onlyIfThatCutsNoConnection(
-      Connections kind, String reached, boolean atOnce) {
+  @CsvSource({"TCP, a, true", "TCP, c, false", ", c, true", "SCTP, a, false", "UDP, a, false"})
+  void silentOwner_isTakenOverBeforeTheProof_onlyIfThatEndsNoSession(
+      @Nullable SessionKind kind, String reached, boolean atOnce) {
+    Sessions sessions = kind == null ? Sessions.of() : Sessions.of(kind);
     tracker.applyPlan(
-        Takeovers.plan(tracker.plan().assignment(VIP).orElseThrow().withConnections(kind)));
-    tracker.peers().updateReports(Map.of("b", Takeovers.passing("b", reached)));
+        Takeovers.plan(tracker.plan().assignment(VIP).orElseThrow().withSessions(sessions)));
     NodeView down = Views.with(tracker.peers().nodes(), "a", NodeStatus.NODE_DOWN, now);
 
-    tracker.updateNodes(
-        new NodeView(down.nodes(), down.watched(), Map.of(), Map.of(), Set.of(), Set.of("a")));
+    tracker.updateNodes(unproven(down, "a", Takeovers.passing("b", reached)));
     tracker.peers().updateReports(Map.of("b", Takeovers.passing("b")));
     assertThat(decision() instanceof Decision.Probe).isEqualTo(atOnce);
 
     assertThat(tracker.updateNodes(down)).containsExactly("a");
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
+  }
+
+  /** The owner is dead, "c" has taken over, and no plan has followed. */
+  @ParameterizedTest
+  @CsvSource({"NODE_DOWN, a, false", "SPEAKER_DOWN, a, false", "NODE_DOWN, c, true"})
+  void silentNodeThatHasTakenOver_isProtectedLikeAnOwner(
+      NodeStatus status, String reached, boolean atOnce) {
+    tracker.updateNodes(Views.with(tracker.peers().nodes(), "a", NodeStatus.NODE_DOWN, now));
+    tracker.recordClaim(claim("c9"));
+    NodeView down = Views.with(tracker.peers().nodes(), "c", status, now);
+
+    tracker.updateNodes(unproven(down, "c", Takeovers.passing("b", reached)));
+    now += Duration.ofSeconds(4).toNanos();
+    assertThat(decision() instanceof Decision.Probe).isEqualTo(atOnce);
+
+    tracker.updateNodes(down);
+    assertThat(decision()).isInstanceOf(Decision.Probe.class);
+  }
+
+  private NodeView unproven(NodeView view, String node, SpeakerReport before) {
+    boolean speakerOnly = view.status(node) == NodeStatus.SPEAKER_DOWN;
+    var outage = new Outage(now, speakerOnly, Map.of(before.node(), before), false);
+    return new NodeView(
+        view.nodes(), view.watched(), Map.of(), Map.of(), Set.of(), Map.of(node, outage));
   }
 
   /** This node has no address in the subnet. Only the state of node "a" varies. */

@@ -39,6 +39,8 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.model.plan.SessionKind;
+import io.herald.model.plan.Sessions;
 import io.herald.model.report.CarrierLoss;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CiliumAgent;
@@ -203,8 +205,8 @@ class StoredFormatsTest {
         .isEqualTo(since(7, format, new Candidate("n3", LinkSelection.ALL)));
     assertThat(assignment.formerOwners()).isEqualTo(since(7, format, "n4"));
     assertThat(assignment.unready()).isEqualTo(format >= 8);
-    assertThat(assignment.connections())
-        .isEqualTo(format >= 10 ? Assignment.Connections.SCTP : Assignment.Connections.TCP);
+    assertThat(assignment.sessions())
+        .isEqualTo(Sessions.of(format >= 10 ? SessionKind.SCTP : SessionKind.TCP));
     assertThat(read("plan-0", ReplicatedCodecs.PLAN_PART).assignments())
         .containsExactly(assignment);
   }

@@ -16,18 +16,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Finds mistakes in the Service annotations {@code herald.io/spread}, {@code herald.io/virtual-mac}
- * and {@code herald.io/probe}.
- */
+/** Finds mistakes in the Service annotations whose value is "true" or "false". */
 final class AnnotationChecks {
 
   private AnnotationChecks() {}
 
-  /**
-   * Warns about each annotation for spreading, a virtual MAC address or probes whose value is
-   * neither "true" nor "false".
-   */
+  /** Warns about each such annotation that has another value. */
   static List<ConfigurationProblem> ofValues(ClusterSnapshot snapshot) {
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (Service service : services(snapshot)) {
@@ -35,6 +29,8 @@ final class AnnotationChecks {
       checkFlag(service, ServiceAnnotation.VIRTUAL_MAC.key(), "gets no virtual MAC address")
           .ifPresent(problems::add);
       checkFlag(service, ServiceAnnotation.PROBE.key(), "is probed as if it had no such annotation")
+          .ifPresent(problems::add);
+      checkFlag(service, ServiceAnnotation.UDP_SESSIONS.key(), "still has UDP sessions")
           .ifPresent(problems::add);
     }
     return problems;

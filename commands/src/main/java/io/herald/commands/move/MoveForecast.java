@@ -10,13 +10,13 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
+import io.herald.model.plan.SessionKind;
 import io.herald.model.report.RingReport;
+import io.herald.model.sessions.MoveEffects;
+import io.herald.model.sessions.MoveEffects.Effect;
+import io.herald.model.sessions.MoveEffects.Side;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.placement.owners.MoveEffects;
-import io.herald.placement.owners.MoveEffects.Effect;
-import io.herald.placement.owners.MoveEffects.Kind;
-import io.herald.placement.owners.MoveEffects.Side;
 import io.herald.view.ReportedChecks;
 import io.herald.view.SpeakerView;
 import io.herald.view.Speakers;
@@ -70,7 +70,7 @@ final class MoveForecast {
    * for each kind of client.
    */
   String describe(Collection<IpAddress> addresses, Collection<Effect> effects) {
-    Map<Kind, String> sentences = new EnumMap<>(Kind.class);
+    Map<SessionKind, String> sentences = new EnumMap<>(SessionKind.class);
     effects.forEach(
         effect ->
             sentences.putIfAbsent(
@@ -83,7 +83,7 @@ final class MoveForecast {
             .anyMatch(MoveEffects::mayUseTcp);
     if (tcp || sentences.isEmpty()) {
       sentences.putIfAbsent(
-          Kind.TCP,
+          SessionKind.TCP,
           "Open TCP connections survive the move, unless their client has reused the port of a"
               + " connection that it never closed.");
     }

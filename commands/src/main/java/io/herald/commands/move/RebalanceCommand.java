@@ -8,8 +8,8 @@ import io.herald.commands.client.HeraldClient;
 import io.herald.commands.move.Rebalancer.Move;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
-import io.herald.placement.owners.MoveEffects.Effect;
-import io.herald.placement.owners.MoveEffects.Kind;
+import io.herald.model.plan.SessionKind;
+import io.herald.model.sessions.MoveEffects.Effect;
 import io.herald.view.Speakers;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ public final class RebalanceCommand extends ClusterSubcommand {
   }
 
   private static Map<String, Object> row(Move move, String result, List<Effect> effects) {
-    boolean survive = effects.stream().noneMatch(effect -> effect.kind() == Kind.TCP);
+    boolean survive = effects.stream().noneMatch(effect -> effect.kind() == SessionKind.TCP);
     return Output.row(
         "address",
         Records.texts(move.addresses()),

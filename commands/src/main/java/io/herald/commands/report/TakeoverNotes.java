@@ -1,7 +1,8 @@
 package io.herald.commands.report;
 
 import io.herald.model.net.IpAddress;
-import io.herald.model.report.TakeoverHarm;
+import io.herald.model.sessions.TakeoverHarm;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.state.PlanEntry;
 import io.herald.model.state.StateDocument.SpeakerInfo;
 import io.herald.view.Speakers;
@@ -72,7 +73,7 @@ public final class TakeoverNotes {
   static String sentence(String subject, TakeoverHarm harm, SpeakerInfo settings) {
     boolean explicit = settings.takeoverProofMillis() == 0;
     long millis =
-        explicit || !harm.cutsConnections()
+        explicit || !harm.needsProof()
             ? settings.takeoverDelayMillis()
             : settings.takeoverProofMillis();
     String time =
@@ -82,11 +83,18 @@ public final class TakeoverNotes {
                 .formatted(BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString());
     String effect =
         switch (harm) {
-          case NO_CONNECTIONS -> "no connection depends on the announcing node";
+          case NO_CONNECTIONS -> "no session depends on the announcing node";
           case CONNECTIONS_SURVIVE -> "the node rules keep the open connections";
           case CUTS_TCP ->
               "it cuts TCP connections, which the standby cannot pass to the announcing node";
           case CUTS_SCTP -> "it cuts SCTP associations";
+          case CUTS_UDP ->
+              "it ends UDP flows, which are sessions unless the Service has the annotation "
+                  + ServiceAnnotation.UDP_SESSIONS
+                  + ": \"false\"";
+          case CUTS_AFFINITY -> "clients with session affinity may get another pod";
+          case UNKNOWN_PORTS -> "it may end sessions on ports that Herald does not know";
+          case NO_OTHER_POD -> "no other node has a pod to offer";
         };
     return (explicit
             ? "A takeover of %s %s, as HERALD_LIVENESS_TAKEOVER_DELAY says, and %s."

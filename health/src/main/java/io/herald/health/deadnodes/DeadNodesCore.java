@@ -6,7 +6,6 @@ import io.herald.actors.protocol.DeadNodeCommand.Examine;
 import io.herald.actors.protocol.DeadNodeCommand.Examined;
 import io.herald.actors.protocol.DeadNodeCommand.TakeBack;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
-import io.herald.actors.replication.ClusterState;
 import io.herald.health.NodeEvidence;
 import io.herald.health.deadnodes.verdict.Facts;
 import io.herald.health.deadnodes.verdict.SharedVerdicts;
@@ -33,7 +32,6 @@ import io.herald.health.deadnodes.verdict.Voters;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.report.TakeoverHarm;
 import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,7 +123,14 @@ public final class DeadNodesCore {
     this.prober = prober;
 
     verdicts = new Verdicts(setup.role());
-    exchange = new VerdictExchange(setup.self(), verdicts, otherSpeakers, setup.onDeclaredDead());
+    exchange =
+        new VerdictExchange(
+            setup.self(),
+            verdicts,
+            otherSpeakers,
+            setup
+                .onDeclaredDead()
+                .andThen(dead -> setup.health().receive(new NodeEvidence.DeclaredDead(dead))));
     voter = new Voter(setup.self(), prober);
     rounds =
         new SpeakerlessRounds(
@@ -173,13 +178,7 @@ public final class DeadNodesCore {
 
   private void onView(ViewPublished published) {
     NodeView before = view;
-    NodeView next = published.view();
-    ClusterState cluster = setup.cluster();
-    // The vote waits as long as a takeover of the node's addresses does. With policy Local, marking
-    // its pods would move an address and cut its connections, however briefly the node was silent.
-    view =
-        next.awaitingUnproven(
-            node -> TakeoverHarm.cutsAnyOf(node, cluster.plan(), cluster.speakers(), next::mayRun));
+    view = published.view();
     apply(new NodesChanged(before));
   }
 

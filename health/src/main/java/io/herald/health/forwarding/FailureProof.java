@@ -2,7 +2,7 @@ package io.herald.health.forwarding;
 
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.report.TakeoverHarm;
+import io.herald.model.sessions.MoveEffects;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -163,13 +163,12 @@ final class FailureProof {
   }
 
   /**
-   * Returns whether this node's connections survive if it fails. Some node must pass packets to it
+   * Returns whether this node's sessions survive if it fails. Some node must pass packets to it
    * even if it owns no address, because it would also withdraw its BGP routes.
    */
   private static boolean isHarmless(Topology topology, Map<String, SpeakerReport> reports) {
     return reports.values().stream().anyMatch(report -> passesTo(report, topology.self()))
-        && !TakeoverHarm.cutsAnyOf(
-            topology.self(), topology.plan(), reports, topology.nodes()::mayRun);
+        && !MoveEffects.endsSessionsOn(topology.self(), topology.plan(), reports, topology.nodes());
   }
 
   private static boolean passesTo(SpeakerReport report, String node) {

@@ -1,5 +1,6 @@
 package io.herald.health.liveness;
 
+import io.herald.health.liveness.Outages.Finding;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
@@ -8,7 +9,7 @@ import io.herald.model.nodes.SpeakerlessNode;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.report.TakeoverHarm;
+import io.herald.model.sessions.MoveEffects;
 import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,8 +79,8 @@ public final class NodeStates {
     /** True if the network drops the replies that stand-ins send on the node's behalf. */
     boolean repliesDropped;
 
-    /** The time since which the node has been down, or has had a speaker that is not a member. */
-    OptionalLong downSince = OptionalLong.empty();
+    /** True if {@link #failed} has lasted long enough to end sessions. */
+    boolean failureProven;
 
     /** The time since which the node has failed the forwarding check without interruption. */
     OptionalLong failsForwardingSince = OptionalLong.empty();
@@ -92,11 +93,13 @@ public final class NodeStates {
   private final boolean canStandIn;
   private final TakeoverTiming timing;
   private final LongSupplier nanoTime;
+  private final Outages outages;
   private final OwnConnectivity connectivity = new OwnConnectivity();
   private final Map<String, Long> failingSince = new HashMap<>();
   private final Map<String, Tracked> nodes = new HashMap<>();
   private Map<String, SpeakerReport> reports = Map.of();
   private Set<String> watched = Set.of();
+  private Set<String> declaredDead = Set.of();
   private Map<String, SpeakerlessNode> speakerless = Map.of();
   private NodeList list = NodeList.NONE;
   private Plan plan = Plan.EMPTY;
@@ -110,6 +113,7 @@ public final class NodeStates {
    */
   public NodeStates(String self, boolean canStandIn, TakeoverTiming timing, LongSupplier nanoTime) {
     this.timing = timing;
+    outages = new Outages(timing.proof());
     this.self = self;
     this.canStandIn = canStandIn;
     this.nanoTime = nanoTime;
@@ -128,7 +132,7 @@ public final class NodeStates {
     reports = next;
   }
 
-  /** Replaces the plan, which shows whether moving a node's addresses would cut connections. */
+  /** Replaces the plan, which shows whether moving a node's addresses would end sessions. */
   public void planned(Plan next) {
     plan = next;
   }
@@ -136,6 +140,14 @@ public final class NodeStates {
   /** Replaces the probe results of the nodes that run no speaker. */
   public void speakerless(Map<String, SpeakerlessNode> next) {
     speakerless = next;
+  }
+
+  /**
+   * Replaces the names of the nodes that a vote has found dead. Such a node has an outage even if
+   * it runs no speaker, or if this speaker does not watch it.
+   */
+  public void declaredDead(Set<String> names) {
+    declaredDead = names;
   }
 
   /** Replaces the list of the cluster's Nodes, which shows which nodes have been deleted. */
@@ -173,6 +185,7 @@ public final class NodeStates {
       node.failsForwardingSince = OptionalLong.empty();
       node.checks = node.checks.reset();
       node.failed = Optional.empty();
+      node.failureProven = false;
       node.probedAt = status.isMissed() ? Optional.empty() : node.probedAt;
     }
     node.kernelAlive |= node.state.kernelAnswers();
@@ -307,12 +320,11 @@ public final class NodeStates {
             ? OptionalLong.of(node.failsForwardingSince.orElse(now))
             : OptionalLong.empty();
     Duration failsForwardingFor = Duration.ofNanos(now - node.failsForwardingSince.orElse(now));
-    if (!isChecked(node) || node.checks.isClean()) {
-      node.failed = Optional.empty();
-    } else if (isMoveHarmless(name)) {
+    boolean clean = !isChecked(node) || node.checks.isClean();
+    node.failed = clean ? Optional.empty() : node.checks.proven(timing.proof(), failsForwardingFor);
+    node.failureProven = node.failed.isPresent();
+    if (!clean && isMoveHarmless(name)) {
       node.failed = node.checks.suspected(node.stalled);
-    } else {
-      node.failed = node.checks.proven(timing.proof(), failsForwardingFor);
     }
     if (node.failed.isPresent()) {
       node.state = node.state.interrupted(now);
@@ -320,12 +332,12 @@ public final class NodeStates {
   }
 
   /**
-   * Returns whether all connections would survive if a node lost its addresses. A speaker without a
+   * Returns whether all sessions would survive if a node lost its addresses. A speaker without a
    * plan cannot know that.
    */
   private boolean isMoveHarmless(String name) {
     return !plan.version().equals(PlanVersion.NONE)
-        && !TakeoverHarm.cutsAnyOf(name, plan, reports, view::mayRun);
+        && !MoveEffects.endsSessionsOn(name, plan, reports, view);
   }
 
   /**
@@ -334,7 +346,7 @@ public final class NodeStates {
    */
   public boolean isUrgent() {
     long now = nanoTime.getAsLong();
-    return !view.unproven().isEmpty()
+    return view.outages().keySet().stream().anyMatch(view::isUnproven)
         || nodes.values().stream()
             .anyMatch(
                 node ->
@@ -417,23 +429,49 @@ public final class NodeStates {
         .removeIf(name -> isDelayed(failingSince.computeIfAbsent(name, unused -> now), now));
     Set<String> awaited = new HashSet<>(entries.keySet());
     awaited.removeIf(name -> !isAwaited(entries.get(name), now));
-    Set<String> unproven = new HashSet<>();
-    nodes.forEach(
-        (name, node) -> {
-          node.downSince =
-              isReplaceable(entries.get(name))
-                  ? OptionalLong.of(node.downSince.orElse(now))
-                  : OptionalLong.empty();
-          // A failed health check and a failed test of the stand-ins have their own proof.
-          if (node.downSince.isPresent()
-              && node.failed.isEmpty()
-              && !node.repliesDropped
-              && now - node.downSince.getAsLong() < timing.proof().toNanos()) {
-            unproven.add(name);
+    view =
+        new NodeView(
+            entries,
+            watched,
+            failures,
+            speakerless,
+            awaited,
+            outages.update(findings(entries, now), reports, now));
+    return view;
+  }
+
+  private Map<String, Finding> findings(Map<String, NodeView.Entry> entries, long now) {
+    Map<String, Finding> findings = new HashMap<>();
+    entries.forEach(
+        (name, entry) -> {
+          Tracked node = nodes.get(name);
+          if (isReplaceable(entry)) {
+            // Do not wait again after a failed check or a failed test of the stand-ins, because
+            // each has applied its own timeout.
+            boolean failed = node.failureProven || node.repliesDropped;
+            findings.put(name, failed ? Finding.FAILED : silence(entry.since(), now));
+          } else if (entry.status() == NodeStatus.SPEAKER_DOWN) {
+            findings.put(name, Finding.SPEAKER_DOWN);
           }
         });
-    view = new NodeView(entries, watched, failures, speakerless, awaited, unproven);
-    return view;
+    Set<String> others = new HashSet<>(declaredDead);
+    speakerless.forEach(
+        (name, node) -> {
+          if (node.watched() && node.isSilent()) {
+            others.add(name);
+          }
+        });
+    for (String name : others) {
+      NodeView.Entry entry = entries.getOrDefault(name, NodeView.Entry.UNKNOWN);
+      if (!isReplaceable(entry) && !entry.heartbeat().isArriving()) {
+        findings.put(name, silence(now, now));
+      }
+    }
+    return findings;
+  }
+
+  private Finding silence(long since, long now) {
+    return connectivity.explains(since, now) ? Finding.DOUBTFUL : Finding.DOWN;
   }
 
   /**

@@ -36,6 +36,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.testing.Takeovers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,17 +181,17 @@ class DeadNodesTest {
             api));
   }
 
-  /** This method and the next one replace the failure detector. */
+  /** This method and the next one replace a failure detector whose proof takes no time. */
   private synchronized void record(NodeEvidence evidence) {
     if (evidence instanceof NodeEvidence.Speakerless found) {
       NodeFeed feed = NodeFeed.of(kit.system());
-      feed.publish(feed.current().withSpeakerless(found.states()));
+      feed.publish(Takeovers.withProvenOutages(feed.current().withSpeakerless(found.states())));
     }
   }
 
   private synchronized void publish(NodeView view) {
     NodeFeed feed = NodeFeed.of(kit.system());
-    feed.publish(view.withSpeakerless(feed.current().speakerless()));
+    feed.publish(Takeovers.withProvenOutages(view.withSpeakerless(feed.current().speakerless())));
   }
 
   private void heartbeat(HeartbeatStatus status) {

@@ -56,11 +56,10 @@ class ProofTest {
     nodes.view();
     now += Duration.ofSeconds(4).toNanos();
     nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
-    assertThat(nodes.view().unproven()).isEmpty();
+    assertThat(nodes.view().outages()).isEmpty();
 
     nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
-    assertThat(millisUntil(view -> view.unproven().isEmpty(), KubeletResult.UNREACHABLE))
-        .isEqualTo(5000);
+    assertThat(millisUntil(view -> view.hasFailed("a"), KubeletResult.UNREACHABLE)).isEqualTo(5000);
   }
 
   @Test
@@ -72,7 +71,7 @@ class ProofTest {
 
     nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
     assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.NODE_DOWN);
-    assertThat(nodes.view().unproven()).isEmpty();
+    assertThat(nodes.view().hasFailed("a")).isTrue();
     assertThat(nodes.states().get("a").standsIn(now)).as("its own replies may arrive").isTrue();
 
     nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
@@ -111,6 +110,62 @@ class ProofTest {
     nodes.forwarding(Map.of("a", forwarding));
 
     assertThat(millisUntil(view -> !view.failures().isEmpty(), kubelet)).isEqualTo(millis);
-    assertThat(nodes.view().unproven()).as("the takeover does not wait again").isEmpty();
+    assertThat(nodes.view().hasFailed("a"))
+        .as("the failure is proven, so that pods may be marked")
+        .isEqualTo(millis >= 5000 && millis < LIMIT_MILLIS);
+  }
+
+  /** The standby stops reporting that it reaches the owner, because that fails the check. */
+  @Test
+  void hungNode_staysFailed_whenTheReportsNoLongerShowThatTheMoveIsHarmless() {
+    start(true);
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
+    nodes.stalled("a");
+    millisUntil(view -> !view.failures().isEmpty(), KubeletResult.HANGS);
+
+    nodes.reports(Map.of("a", passing("a"), "b", passing("b")));
+
+    assertThat(millisUntil(view -> view.failures().isEmpty(), KubeletResult.HANGS))
+        .isEqualTo(LIMIT_MILLIS);
+  }
+
+  /** Each silence of the node lasts 4 s. The result is the first one that proves a failure. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the node is mostly silent,       500,  false, 8",
+    "it is silent for half the time,  4000, false, 8",
+    "it is mostly up,                 5000, false, 0",
+    "this node's own link flaps,      500,  true,  0"
+  })
+  void briefSilences_addUpToProof(String name, long upMillis, boolean cutOff, int proving) {
+    start(false);
+    int first = 0;
+    for (int silence = 1; silence <= 30 && first == 0; silence++) {
+      if (cutOff) {
+        nodes.lostContact();
+        nodes.lanChecked(OwnConnectivity.Lan.SILENT);
+      }
+      nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
+      nodes.view();
+      now += Duration.ofSeconds(4).toNanos();
+      first = nodes.view().hasFailed("a") ? silence : 0;
+      nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
+      nodes.view();
+      now += Duration.ofMillis(upMillis).toNanos();
+    }
+
+    assertThat(first).isEqualTo(proving);
+  }
+
+  @Test
+  void nodeThatDiesWhileItsSpeakerIsDown_needsItsOwnProof() {
+    start(false);
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
+    assertThat(millisUntil(view -> view.hasFailed("a"), KubeletResult.ANSWERS))
+        .isEqualTo(LIMIT_MILLIS);
+
+    nodes.declaredDead(Set.of("a"));
+
+    assertThat(millisUntil(view -> view.hasFailed("a"), KubeletResult.UNREACHABLE)).isEqualTo(5000);
   }
 }

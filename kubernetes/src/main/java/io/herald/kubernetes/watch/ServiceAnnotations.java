@@ -29,6 +29,10 @@ public final class ServiceAnnotations {
           .flatMap(annotation -> annotation.keys().stream())
           .toList();
 
+  /** The annotations whose invalid values no condition of the Service reports. */
+  private static final List<String> FLAGS =
+      List.of(ServiceAnnotation.PROBE.key(), ServiceAnnotation.UDP_SESSIONS.key());
+
   private static final int MAX_REPORTED = 3;
 
   private ServiceAnnotations() {}
@@ -36,7 +40,7 @@ public final class ServiceAnnotations {
   /**
    * Returns warnings, by field path, for a Service's annotations that look like misspellings of
    * those that Herald understands, and for its labels that should be annotations. There are at most
-   * three of each. An invalid value of {@code herald.io/probe} also gets a warning.
+   * three of each. An invalid value of one of the {@link #FLAGS} also gets a warning.
    */
   static Map<String, IneffectiveField> ineffective(JsonObject service) {
     JsonObject metadata = Json.child(service, "metadata");
@@ -68,16 +72,17 @@ public final class ServiceAnnotations {
                         "the label " + name,
                         "has no effect",
                         "write it under metadata.annotations")));
-    String probe = ServiceAnnotation.PROBE.key();
     JsonObject annotations = Json.child(metadata, "annotations");
-    if (annotations.has(probe)
-        && !Json.text(annotations, probe).strip().matches("(?i)true|false")) {
-      fields.put(
-          "metadata.annotations." + probe,
-          new IneffectiveField(
-              "the annotation " + probe,
-              "has no effect, because its value is invalid",
-              "write \"true\" or \"false\""));
+    for (String flag : FLAGS) {
+      if (annotations.has(flag)
+          && !Json.text(annotations, flag).strip().matches("(?i)true|false")) {
+        fields.put(
+            "metadata.annotations." + flag,
+            new IneffectiveField(
+                "the annotation " + flag,
+                "has no effect, because its value is invalid",
+                "write \"true\" or \"false\""));
+      }
     }
     return Map.copyOf(fields);
   }

@@ -2,6 +2,7 @@ package io.herald.model.noderules;
 
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.SessionKind;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.table.AddressEntry;
 import java.util.HashSet;
@@ -145,8 +146,21 @@ public record NodeRulesAddress(
    *     Service has source ranges, session affinity or topology hints
    * @param affinity whether the Service has session affinity, so that a client must stay with one
    *     pod. Such a port is always selective
+   * @param udpSessions false if the Service says that its UDP flows are no sessions
    */
-  public record Port(ServicePort port, boolean selective, boolean affinity, List<Pod> pods) {}
+  public record Port(
+      ServicePort port, boolean selective, boolean affinity, boolean udpSessions, List<Pod> pods) {
+
+    /** Creates the port of a Service that says nothing about its UDP flows. */
+    public Port(ServicePort port, boolean selective, boolean affinity, List<Pod> pods) {
+      this(port, selective, affinity, true, pods);
+    }
+
+    /** Returns whether this is a UDP port whose flows are sessions. */
+    public boolean hasUdpSessions() {
+      return SessionKind.of(port, udpSessions).equals(Optional.of(SessionKind.UDP));
+    }
+  }
 
   /**
    * A ready endpoint of a Service port.

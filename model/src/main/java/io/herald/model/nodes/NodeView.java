@@ -1,6 +1,7 @@
 package io.herald.model.nodes;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.Comparator;
@@ -26,8 +27,7 @@ import java.util.stream.Collectors;
  * @param awaited the nodes that seem to be down but keep their addresses and pods for the time
  *     being, because this node may be the one that is cut off, or because the operator has
  *     configured a takeover delay
- * @param unproven the nodes that are down, but not yet for long enough to prove that they have
- *     failed. They keep each address whose takeover would cut connections
+ * @param outages the outage of each node that is down or lacks its speaker
  */
 public record NodeView(
     Map<String, Entry> nodes,
@@ -35,7 +35,7 @@ public record NodeView(
     Map<String, NodeFailure> failures,
     Map<String, SpeakerlessNode> speakerless,
     Set<String> awaited,
-    Set<String> unproven) {
+    Map<String, Outage> outages) {
 
   public static final NodeView EMPTY = new NodeView(Map.of(), Set.of(), Map.of());
 
@@ -87,7 +87,7 @@ public record NodeView(
     failures = Map.copyOf(failures);
     speakerless = Map.copyOf(speakerless);
     awaited = Set.copyOf(awaited);
-    unproven = Set.copyOf(unproven);
+    outages = Map.copyOf(outages);
   }
 
   /** Creates a view in which every node that is down has certainly failed. */
@@ -97,7 +97,15 @@ public record NodeView(
       Map<String, NodeFailure> failures,
       Map<String, SpeakerlessNode> speakerless,
       Set<String> awaited) {
-    this(nodes, watched, failures, speakerless, awaited, Set.of());
+    this(nodes, watched, failures, speakerless, awaited, provenOutages(nodes));
+  }
+
+  private static Map<String, Outage> provenOutages(Map<String, Entry> nodes) {
+    return nodes.keySet().stream()
+        .filter(node -> nodes.get(node).status() == NodeStatus.NODE_DOWN)
+        .collect(
+            Collectors.toMap(
+                node -> node, node -> new Outage(nodes.get(node).since(), false, Map.of(), true)));
   }
 
   /** Creates a view in which every node runs a speaker, and no takeover is being delayed. */
@@ -107,14 +115,34 @@ public record NodeView(
   }
 
   public NodeView withSpeakerless(Map<String, SpeakerlessNode> next) {
-    return new NodeView(nodes, watched, failures, next, awaited, unproven);
+    return new NodeView(nodes, watched, failures, next, awaited, outages);
   }
 
-  /** Returns a view in which those unproven nodes that match the predicate are awaited too. */
-  public NodeView awaitingUnproven(Predicate<String> wanted) {
-    Set<String> all = new HashSet<>(awaited);
-    unproven.stream().filter(wanted).forEach(all::add);
-    return new NodeView(nodes, watched, failures, speakerless, all, unproven);
+  /** Returns whether a node or its speaker is down, but not yet for long enough to be proof. */
+  public boolean isUnproven(String node) {
+    Outage outage = outages.get(node);
+    return outage != null && !outage.proven();
+  }
+
+  /** Returns whether it is proven that a node has failed, so that its sessions may be ended. */
+  public boolean hasFailed(String node) {
+    Outage outage = outages.get(node);
+    return outage != null && outage.proven() && !outage.speakerOnly();
+  }
+
+  /** Returns the nodes for which {@link #hasFailed} is true. */
+  public Set<String> failedNodes() {
+    return outages.keySet().stream().filter(this::hasFailed).collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the speakers' reports from before a node's outage, if it has one. Those from before its
+   * speaker went down can be minutes old, so they count only until that outage is proven.
+   */
+  public Optional<Map<String, SpeakerReport>> reportsBeforeOutage(String node) {
+    return Optional.ofNullable(outages.get(node))
+        .filter(outage -> !outage.speakerOnly() || !outage.proven())
+        .map(Outage::reportsBefore);
   }
 
   /** Returns the sorted names of the nodes that run no speaker and match the predicate. */

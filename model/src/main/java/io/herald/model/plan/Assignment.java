@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  *     still have TCP connections of the address
  * @param unready whether the owner answers only so that open connections continue, because the
  *     Services' pods are present but not ready. The Services do not count as announced
- * @param connections the kind of connections that depend on the owner
+ * @param sessions what a takeover of the address could disturb
  */
 public record Assignment(
     IpAddress address,
@@ -37,17 +37,7 @@ public record Assignment(
     List<Candidate> fallbacks,
     List<String> formerOwners,
     boolean unready,
-    Connections connections) {
-
-  /** The kinds of connections that break when an address leaves the node that accepted them. */
-  public enum Connections {
-    /** The address has a TCP port, or may have one. The node rules can keep those connections. */
-    TCP,
-    /** The address has an SCTP port. No association survives a move. */
-    SCTP,
-    /** The address has only UDP ports, or is spread, so that no connection depends on its owner. */
-    NONE
-  }
+    Sessions sessions) {
 
   /**
    * The epoch of an address that has never been announced before. If the owner finds that another
@@ -59,6 +49,7 @@ public record Assignment(
   public static final int MAX_FORMER_OWNERS = 5;
 
   private static final Interner<Assignment> SHARED = new Interner<>();
+  private static final Interner<Sessions> SHARED_SESSIONS = new Interner<>();
   private static final Interner<List<Candidate>> SHARED_LISTS = new Interner<>();
 
   /** Copies the collections, and clamps the epoch to the valid range. */
@@ -68,6 +59,7 @@ public record Assignment(
     candidates = SHARED_LISTS.of(candidates.stream().map(Candidate::shared).toList());
     fallbacks = fallbacks.isEmpty() ? List.of() : SHARED_LISTS.of(List.copyOf(fallbacks));
     formerOwners = List.copyOf(formerOwners);
+    sessions = SHARED_SESSIONS.of(sessions);
   }
 
   public Assignment(
@@ -87,7 +79,7 @@ public record Assignment(
         fallbacks,
         formerOwners,
         false,
-        Connections.TCP);
+        Sessions.of(SessionKind.TCP));
   }
 
   public Assignment(
@@ -117,15 +109,15 @@ public record Assignment(
             fallbacks,
             formerOwners,
             unready,
-            connections);
+            sessions);
   }
 
   public Assignment withCandidates(List<Candidate> next) {
     return new Assignment(
-        address, services, next, epoch, retiring, fallbacks, formerOwners, unready, connections);
+        address, services, next, epoch, retiring, fallbacks, formerOwners, unready, sessions);
   }
 
-  public Assignment withConnections(Connections next) {
+  public Assignment withSessions(Sessions next) {
     return new Assignment(
         address, services, candidates, epoch, retiring, fallbacks, formerOwners, unready, next);
   }
@@ -173,7 +165,7 @@ public record Assignment(
       first.add(service);
     }
     return new Assignment(
-        address, first, candidates, epoch, retiring, fallbacks, formerOwners, unready, connections);
+        address, first, candidates, epoch, retiring, fallbacks, formerOwners, unready, sessions);
   }
 
   /** Returns the node that announces the address, or empty if no node may announce it. */

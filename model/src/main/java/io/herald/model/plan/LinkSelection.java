@@ -51,6 +51,19 @@ public record LinkSelection(boolean all, SortedSet<String> names) {
     return onLink.isEmpty() ? this : of(onLink);
   }
 
+  /** Returns whether one of these interfaces is selected for the address, and has a carrier. */
+  public boolean hasCarrier(List<Link> links, IpAddress address) {
+    LinkSelection primary = primary(links, address);
+    for (Link link : links) {
+      if (link.carrier()
+          && primary.includes(link.name())
+          && link.supportsFamily(address.family())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   @Override
   public String toString() {
     return all ? "all" : String.join(",", names);

@@ -104,6 +104,11 @@ public final class Annotations {
     return "metadata.annotations." + (current ? annotation.key() : annotation.deprecatedKey());
   }
 
+  /** Returns false if the Service has the annotation {@code herald.io/udp-sessions: "false"}. */
+  public static boolean hasUdpSessions(Service service) {
+    return !"false".equalsIgnoreCase(ServiceAnnotation.UDP_SESSIONS.of(service).orElse("").strip());
+  }
+
   public static boolean wantsSpreading(Service service) {
     return "true"
         .equalsIgnoreCase(

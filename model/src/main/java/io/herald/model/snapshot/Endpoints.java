@@ -32,8 +32,7 @@ import java.util.TreeSet;
  *     target ports
  * @param unreadyNodes the nodes that have no ready endpoint, but one that is not terminating
  * @param toleratedNodes the nodes that count as ready for the addresses that they announce already,
- *     although they may be missing from {@code readyNodes}. Their ready pods lack some of the
- *     ports, or their pods have lost their readiness during a brief silence of the node
+ *     although they may be missing from {@code readyNodes}. Their ready pods lack some of the ports
  */
 public record Endpoints(
     boolean anyServing,
@@ -94,26 +93,16 @@ public record Endpoints(
     this(anyServing, readyNodes, readyNodes);
   }
 
-  /** Returns a copy in which the given nodes are tolerated too. */
-  public Endpoints tolerating(Set<String> nodes) {
-    return with(servingNodes, readyNodes, union(toleratedNodes, nodes));
-  }
-
   /** Returns a copy in which those of the given nodes that are tolerated count as ready. */
   public Endpoints forAnnouncers(Collection<String> announcers) {
     if (Collections.disjoint(toleratedNodes, announcers)) {
       return this;
     }
     List<String> tolerated = announcers.stream().filter(toleratedNodes::contains).toList();
-    return with(union(servingNodes, tolerated), union(readyNodes, tolerated), toleratedNodes);
-  }
-
-  private Endpoints with(
-      SortedSet<String> serving, SortedSet<String> ready, Set<String> tolerated) {
     return new Endpoints(
         anyServing,
-        serving,
-        ready,
+        union(servingNodes, tolerated),
+        union(readyNodes, tolerated),
         podCounts,
         readyPods,
         unreadyPods,
@@ -121,7 +110,7 @@ public record Endpoints(
         terminatingPods,
         selectsPodsWithoutPorts,
         unreadyNodes,
-        tolerated);
+        toleratedNodes);
   }
 
   private static SortedSet<String> union(Collection<String> some, Collection<String> others) {

@@ -29,6 +29,11 @@ public enum ServiceAnnotation {
    */
   PROBE("herald.io/probe"),
   /**
+   * Says that the Service's UDP flows are single requests and no sessions, if the value is "false".
+   * They may then reach another pod without proof of a failure.
+   */
+  UDP_SESSIONS("herald.io/udp-sessions"),
+  /**
    * Asks Herald to announce addresses that it did not allocate: those in {@code spec.externalIPs},
    * and those from the controller of another load-balancer class. It applies to Services of every
    * type.

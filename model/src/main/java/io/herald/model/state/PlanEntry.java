@@ -9,7 +9,8 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.report.TakeoverHarm;
+import io.herald.model.sessions.MoveEffects;
+import io.herald.model.sessions.TakeoverHarm;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,14 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
         plan.assignments().values().stream()
             .map(
                 planned ->
-                    entry(planned, TakeoverHarm.ofFirstStandby(planned, reports, nodes::mayRun)))
+                    entry(
+                        planned,
+                        planned
+                            .owner()
+                            .flatMap(
+                                owner ->
+                                    MoveEffects.ofNextTakeover(
+                                        planned, owner.node(), reports, nodes))))
             .toList(),
         Records.texts(plan.pools()));
   }

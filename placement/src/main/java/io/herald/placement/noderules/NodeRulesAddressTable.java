@@ -11,6 +11,7 @@ import io.herald.model.noderules.NodeRulesAddress.PodNodes;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
@@ -353,7 +354,12 @@ public final class NodeRulesAddressTable {
                 if (!pods.isEmpty() && Ports.isTcpOrUdp(port)) {
                   ports.putIfAbsent(
                       port.toString(),
-                      new NodeRulesAddress.Port(port, selective, service.clientAffinity(), pods));
+                      new NodeRulesAddress.Port(
+                          port,
+                          selective,
+                          service.clientAffinity(),
+                          Annotations.hasUdpSessions(service),
+                          pods));
                 }
               });
     }

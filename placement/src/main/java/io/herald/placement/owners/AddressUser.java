@@ -4,6 +4,7 @@ import io.herald.model.config.L2Advertisement;
 import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One of the Services that use an address, with what it requires of the address's owner.
@@ -13,12 +14,19 @@ import java.util.Optional;
  *     no serving endpoints; empty if there is none
  * @param withoutSpeaker for a Service with {@code externalTrafficPolicy: Local}, the nodes that
  *     have a serving pod but no live speaker
+ * @param servingNodes the nodes that have a serving pod
  */
 record AddressUser(
     Service service,
     Requirements requirements,
     Optional<Unannounced> whyUnannounced,
-    List<String> withoutSpeaker) {
+    List<String> withoutSpeaker,
+    Set<String> servingNodes) {
+
+  /** Returns whether no other node than the given one has a serving pod. */
+  boolean servesOnlyOn(Optional<String> node) {
+    return servingNodes.stream().allMatch(serving -> node.equals(Optional.of(serving)));
+  }
 
   boolean isAnnounced() {
     return whyUnannounced.isEmpty();

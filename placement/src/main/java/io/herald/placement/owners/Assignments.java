@@ -36,7 +36,7 @@ record Assignments(Eligibility eligibility, Standbys standbys, int maxCandidates
         unready || candidates.containsAll(fallbacks) ? List.of() : fallbacks,
         placed.previous().map(before -> before.formerOwnersAfterMoveTo(owner)).orElse(List.of()),
         unready,
-        placed.evaluated().connections());
+        placed.evaluated().sessions(owner));
   }
 
   /**
@@ -62,7 +62,7 @@ record Assignments(Eligibility eligibility, Standbys standbys, int maxCandidates
           observed.fallbacks(),
           before.formerOwners(),
           before.unready() && live.isEmpty(),
-          observed.connections());
+          placed.evaluated().sessions(before.lastOwner()));
     } else if (eligibility.keepsSuccessor(placed.evaluated(), before, live.get(0).node())) {
       Stream<Candidate> first = Stream.of(live.get(0), before.successor().orElseThrow());
       return observed

@@ -11,8 +11,6 @@ import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.report.ServiceProxies;
-import io.herald.model.report.SpeakerReport;
-import io.herald.model.report.TakeoverHarm;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
@@ -345,26 +343,11 @@ final class Eligibility {
 
   /**
    * Returns a Service's endpoints, in which an address's holder counts as ready if it is tolerated.
-   * Pods that are not ready are tolerated only if a move would cut connections. They may have
-   * failed their own readiness probe, and new clients would then wait for nothing.
    */
   private Endpoints endpoints(Service service, Assignment before) {
-    Endpoints all = snapshot.endpointsOf(service.key());
-    return all.forAnnouncers(
-        speakers
-            .holder(before)
-            .filter(all.toleratedNodes()::contains)
-            .filter(node -> !all.unreadyNodes().contains(node) || !movesHarmlessly(before))
-            .stream()
-            .toList());
-  }
-
-  private boolean movesHarmlessly(Assignment planned) {
-    Map<String, SpeakerReport> reports = new HashMap<>();
-    input.speakers().forEach(report -> reports.put(report.node(), report));
-    return TakeoverHarm.ofFirstStandby(planned, reports, reports::containsKey)
-        .filter(harm -> !harm.cutsConnections())
-        .isPresent();
+    return snapshot
+        .endpointsOf(service.key())
+        .forAnnouncers(speakers.holder(before).stream().toList());
   }
 
   private AddressUser user(
@@ -390,7 +373,11 @@ final class Eligibility {
             ? endpoints.servingNodes().stream().filter(node -> !liveNodes.contains(node)).toList()
             : List.of();
     return new AddressUser(
-        service, requirements, whyUnannounced(service, pool, endpoints, matching), withoutSpeaker);
+        service,
+        requirements,
+        whyUnannounced(service, pool, endpoints, matching),
+        withoutSpeaker,
+        endpoints.servingNodes());
   }
 
   /**

@@ -2,8 +2,8 @@ package io.herald.placement.owners;
 
 import io.herald.model.api.Event;
 import io.herald.model.net.IpAddress;
-import io.herald.model.plan.Assignment.Connections;
-import io.herald.model.snapshot.Service;
+import io.herald.model.plan.Sessions;
+import io.herald.model.sessions.MoveEffects;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Optional;
@@ -34,13 +34,11 @@ record EvaluatedAddress(
     return !users.isEmpty() && users.stream().allMatch(user -> user.service().isSpread());
   }
 
-  /** Returns the kind of connections that depend on the address's owner. */
-  Connections connections() {
-    List<Service> services = users.stream().map(AddressUser::service).toList();
-    if (MoveEffects.uses(services, "SCTP")) {
-      return Connections.SCTP;
-    }
-    return MoveEffects.mayUseTcp(services) && !isSpread() ? Connections.TCP : Connections.NONE;
+  /** Returns what a takeover could disturb if the given node owns the address. */
+  Sessions sessions(Optional<String> owner) {
+    return new Sessions(
+        MoveEffects.dependingOnOwner(users.stream().map(AddressUser::service).toList(), isSpread()),
+        users.stream().allMatch(user -> user.servesOnlyOn(owner)));
   }
 
   /** Returns whether all Services at the address are among the given ones. */

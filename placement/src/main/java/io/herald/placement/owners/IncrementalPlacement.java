@@ -198,7 +198,7 @@ public final class IncrementalPlacement {
               planned.retiring(),
               planned.formerOwners(),
               planned.unready(),
-              planned.connections()));
+              planned.sessions()));
     }
     Stream.of(
             result.explanations(),

@@ -2,11 +2,12 @@ package io.herald.placement.owners;
 
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
+import io.herald.model.sessions.MoveEffects;
+import io.herald.model.sessions.MoveEffects.Effect;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceAnnotation;
-import io.herald.placement.owners.MoveEffects.Effect;
 import io.herald.placement.owners.MoveGate.Verdict;
 import java.util.List;
 import java.util.Optional;

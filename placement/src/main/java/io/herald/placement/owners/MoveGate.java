@@ -1,12 +1,13 @@
 package io.herald.placement.owners;
 
 import io.herald.model.plan.Plan;
+import io.herald.model.plan.SessionKind;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.sessions.MoveEffects;
+import io.herald.model.sessions.MoveEffects.Effect;
 import io.herald.model.snapshot.ServiceKey;
-import io.herald.placement.owners.MoveEffects.Effect;
-import io.herald.placement.owners.MoveEffects.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -102,9 +103,7 @@ final class MoveGate {
 
   /** Returns whether a move may begin. Only a suspicion does not wait for the owner's speaker. */
   private boolean mayLeave(MoveReason reason, String owner) {
-    return isReachable(owner)
-        || reason.harm() == MoveReason.Harm.KEEPS_CONNECTIONS
-        || reason == MoveReason.OWNER_NOT_READY;
+    return isReachable(owner) || reason.isSuspicion();
   }
 
   private List<Effect> unaccepted(
@@ -114,19 +113,11 @@ final class MoveGate {
             effect ->
                 switch (reason.harm()) {
                   case ANY -> false;
-                  case UNAVOIDABLE -> effect.kind() == Kind.TCP && !side(owner).rings().isEmpty();
-                  case KEEPS_CONNECTIONS -> effect.kind() == Kind.TCP || effect.kind() == Kind.SCTP;
-                  case UDP_FLOWS ->
-                      effect.kind() != Kind.UDP
-                          || !continuesUdp(owner)
-                          || !continuesUdp(target.node());
+                  case UNAVOIDABLE ->
+                      effect.kind() == SessionKind.TCP && !side(owner).rings().isEmpty();
                   case NONE -> true;
                 })
         .toList();
-  }
-
-  private boolean continuesUdp(String node) {
-    return side(node).dataPlane().guarantees(DataPlane.Feature.UDP_CONTINUATION);
   }
 
   /**

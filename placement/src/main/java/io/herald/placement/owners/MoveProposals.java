@@ -82,11 +82,7 @@ final class MoveProposals {
         .filter(node -> address.retiring(owner).isEmpty())
         .ifPresent(node -> proposals.add(towardsPods(address, node)));
     if (preferredNode(address).isEmpty()) {
-      Optional<Proposal> cordon = cordon(address, owner);
-      cordon.ifPresent(proposals::add);
-      cordon
-          .flatMap(harmless -> emptied(address, owner, harmless.targets()))
-          .ifPresent(proposals::add);
+      cordon(address, owner).ifPresent(proposals::add);
     }
     return proposals;
   }
@@ -256,25 +252,6 @@ final class MoveProposals {
                     targets,
                     true,
                     MoveExplanations.from(owner, "which is cordoned")));
-  }
-
-  /**
-   * Proposes the targets of a cordon once more, at the cost of UDP flows, if the owner has none of
-   * the address's pods. Pods that are terminating or not ready count, because they may have flows.
-   */
-  private Optional<Proposal> emptied(
-      EvaluatedAddress address, String owner, List<EligibleNode> targets) {
-    boolean hasPods =
-        address.users().stream()
-            .anyMatch(user -> input.snapshot().endpointsOf(user.service().key()).anyOn(owner));
-    return hasPods || address.retiring(owner).isPresent()
-        ? Optional.empty()
-        : Optional.of(
-            new Proposal(
-                MoveReason.EMPTIED,
-                targets,
-                true,
-                MoveExplanations.from(owner, "which is cordoned and has none of its pods")));
   }
 
   /**

@@ -10,10 +10,10 @@ enum MoveReason {
   /** The operator has asked for the move, with a command, an annotation, a label or a selector. */
   REQUESTED(Harm.ANY),
   /** The Service no longer answers the speakers' probes through the owner. */
-  NO_ANSWER(Harm.KEEPS_CONNECTIONS),
+  NO_ANSWER(Harm.NONE),
 
   /** The rules of the owner's service proxy may be outdated. It may well still forward. */
-  OWNER_SUSPECTED(Harm.KEEPS_CONNECTIONS),
+  OWNER_SUSPECTED(Harm.NONE),
 
   /**
    * The owner's Node is not Ready. That says little about its traffic, and happens to healthy nodes
@@ -29,11 +29,6 @@ enum MoveReason {
   ALL_PODS_ELSEWHERE(Harm.NONE),
   /** The owner is cordoned, or has the label {@code herald.io/retiring}. */
   CORDON(Harm.NONE),
-  /**
-   * The owner is cordoned and has none of the address's pods, as after {@code kubectl drain}. It
-   * will probably go down, which would disturb the UDP flows more than a move does.
-   */
-  EMPTIED(Harm.UDP_FLOWS),
   /** The owner got too many addresses in a cold start, because its speaker started early. */
   BALANCE(Harm.NONE);
 
@@ -46,14 +41,7 @@ enum MoveReason {
      */
     UNAVOIDABLE,
 
-    /**
-     * The move is refused if it cuts TCP or SCTP connections, as an immediate takeover is. UDP
-     * flows and clients with session affinity may notice it.
-     */
-    KEEPS_CONNECTIONS,
-
-    /** UDP flows may reach another pod, but must not stop. No other client may notice the move. */
-    UDP_FLOWS,
+    /** The move is refused if it ends any session. */
     NONE
   }
 
@@ -61,6 +49,11 @@ enum MoveReason {
 
   MoveReason(Harm harm) {
     this.harm = harm;
+  }
+
+  /** Returns whether the reason is a doubt about the owner, whose speaker may then be missing. */
+  boolean isSuspicion() {
+    return this == NO_ANSWER || this == OWNER_SUSPECTED || this == OWNER_NOT_READY;
   }
 
   Harm harm() {

@@ -16,9 +16,6 @@ import java.util.stream.Stream;
  */
 final class NodeLosses {
 
-  /** How long a node must be silent before it counts as down. */
-  static final Duration DOWN_AFTER = Duration.ofSeconds(5);
-
   /**
    * How long an outage is remembered, because the EndpointSlices show the loss of a node's pods
    * only after its kubelet has restarted.
@@ -35,7 +32,8 @@ final class NodeLosses {
     private final Optional<SpeakerReport> before;
 
     private final long beganAt;
-    private Optional<Long> silentSince = Optional.empty();
+    private boolean silent;
+    private boolean proven;
     private long lastSilentAt;
     private boolean rebooted;
 
@@ -44,9 +42,9 @@ final class NodeLosses {
       this.before = before;
     }
 
-    /** Returns whether the node is silent, and has been for {@link #DOWN_AFTER}. */
+    /** Returns whether the node is silent, and the failure detector has proof that it is down. */
     boolean isDown() {
-      return silentSince.filter(since -> lastSilentAt - since >= DOWN_AFTER.toNanos()).isPresent();
+      return silent && proven;
     }
 
     boolean beganAfter(long time) {
@@ -54,7 +52,7 @@ final class NodeLosses {
     }
 
     boolean isSilent() {
-      return silentSince.isPresent();
+      return silent;
     }
 
     boolean endedInReboot() {
@@ -85,12 +83,13 @@ final class NodeLosses {
         outage = new Outage(Optional.ofNullable(reports.get(node)), now);
         outages.put(node, outage);
       }
-      outage.silentSince = outage.silentSince.or(() -> Optional.of(now));
       outage.lastSilentAt = now;
     }
     outages.forEach(
-        (node, outage) ->
-            outage.silentSince = outage.silentSince.filter(since -> silent.contains(node)));
+        (node, outage) -> {
+          outage.silent = silent.contains(node);
+          outage.proven = speakers.provenDown().contains(node);
+        });
 
     for (SpeakerReport report : speakers.live()) {
       reports.put(report.node(), report);

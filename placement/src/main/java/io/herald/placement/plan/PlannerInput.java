@@ -48,13 +48,15 @@ public record PlannerInput(
    * @param missingOnLiveNodes the last reports of those missing speakers whose nodes are still
    *     alive
    * @param deadNodes the nodes that the allocator's speaker finds to be down
+   * @param provenDown the nodes whose outage is proven
    */
   public record SpeakerRoster(
       List<SpeakerReport> live,
       Set<String> expected,
       Set<String> missing,
       List<SpeakerReport> missingOnLiveNodes,
-      Set<String> deadNodes) {
+      Set<String> deadNodes,
+      Set<String> provenDown) {
 
     /**
      * Returns the nodes that are down, or whose speaker is missing without a sign of life from the
@@ -69,7 +71,7 @@ public record PlannerInput(
 
     /** Returns a roster in which no speaker is missing. */
     public static SpeakerRoster of(List<SpeakerReport> live) {
-      return new SpeakerRoster(live, Set.of(), Set.of(), List.of(), Set.of());
+      return new SpeakerRoster(live, Set.of(), Set.of(), List.of(), Set.of(), Set.of());
     }
   }
 }

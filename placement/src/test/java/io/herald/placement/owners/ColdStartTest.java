@@ -85,7 +85,7 @@ class ColdStartTest {
   void addressWhoseClientsWouldNoticeOrWhoseNodeWasChosen_stays(String kind) {
     for (int i = 0; i < 4; i++) {
       ServiceBuilder service = service("s" + i);
-      var udp = new Exposure(Map.of(1L, new ServicePort("UDP", 53)), false, List.of());
+      var udp = new Exposure(Map.of(1L, new ServicePort("UDP", 7777)), false, List.of());
       site.service(
           switch (kind) {
             case "UDP" -> service.exposure(udp);

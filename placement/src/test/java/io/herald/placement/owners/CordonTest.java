@@ -228,26 +228,12 @@ class CordonTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UDP, false, true", "SCTP, false, false", "UDP, true, false"})
-  void cordonedNode_losesItsLastPod_theAddressLeavesIfOnlyUdpFlowsNoticeIt(
-      String protocol, boolean affinity, boolean leaves) {
-    var ports = Map.of(1L, new ServicePort("TCP", 80), 2L, new ServicePort(protocol, 80));
-    var web = service("web").exposure(new Exposure(ports, false, List.of()));
-    announce(affinity ? web.clientAffinity() : web);
-    site.terminatingOn("web", "a");
-    assertThat(ownerAfterCordoning("a")).isEqualTo("a");
-
-    assertThat(site.servingOn("web", "b", "c").place().explanation(ADDRESS))
-        .contains(
-            leaves ? "took over from a, which is cordoned and has none of its pods" : "stays on a");
-  }
-
-  @Test
-  void emptiedNode_keepsTheAddress_whileAMoveWouldCutTcpConnections() {
-    var ports = Map.of(1L, new ServicePort("TCP", 80), 2L, new ServicePort("UDP", 80));
+  @CsvSource({"53, false", "7777, true"})
+  void cordonedNodeWithoutPods_keepsAnAddressWithUdpSessions(int port, boolean stays) {
+    var ports = Map.of(1L, new ServicePort("TCP", 80), 2L, new ServicePort("UDP", port));
     announce(service("web").exposure(new Exposure(ports, false, List.of())));
-    site.servingOn("web", "b", "c").ring("b", "c").ring("c", "b");
+    site.servingOn("web", "b", "c");
 
-    assertThat(ownerAfterCordoning("a")).isEqualTo("a");
+    assertThat(ownerAfterCordoning("a").equals("a")).isEqualTo(stays);
   }
 }

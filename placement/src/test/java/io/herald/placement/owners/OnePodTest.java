@@ -90,7 +90,7 @@ class OnePodTest {
 
   /** The kinds are "tcp", "udp", "affinity" and "local" with the node rules, and "no-rules". */
   private void create(String kind) {
-    var port = new ServicePort(kind.equals("udp") ? "UDP" : "TCP", 53);
+    var port = new ServicePort(kind.equals("udp") ? "UDP" : "TCP", 7777);
     ServiceBuilder wish =
         service("s").ingress(VIP).exposure(new Exposure(Map.of(1L, port), false, List.of()));
     if (kind.equals("affinity")) {

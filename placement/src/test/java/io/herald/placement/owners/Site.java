@@ -12,6 +12,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.Outage;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
@@ -66,6 +67,7 @@ final class Site {
   final Set<String> expected = new HashSet<>();
   final Set<String> missing = new HashSet<>();
   final Set<String> deadNodes = new HashSet<>();
+  private final Map<String, Long> silentSince = new HashMap<>();
   final List<SpeakerReport> speakersDown = new ArrayList<>();
   List<AddressPool> pools = List.of();
   List<L2Advertisement> advertisements = List.of(advertisement("all"));
@@ -316,9 +318,17 @@ final class Site {
 
   /** Has a planner make the next plan at the given time, and remembers it. */
   Planner.Planned place(Planner planner, long second) {
+    Set<String> silent = new HashSet<>(missing);
+    speakersDown.forEach(report -> silent.remove(report.node()));
+    silent.addAll(deadNodes);
+    silentSince.keySet().retainAll(silent);
+    silent.removeIf(
+        node ->
+            second - silentSince.computeIfAbsent(node, unused -> second)
+                < Outage.DEFAULT_PROOF.toSeconds());
     var roster =
         new SpeakerRoster(
-            List.copyOf(speakers.values()), expected, missing, speakersDown, deadNodes);
+            List.copyOf(speakers.values()), expected, missing, speakersDown, deadNodes, silent);
     Planner.Planned planned =
         planner.place(
             new PlannerInput(

@@ -213,13 +213,17 @@ class UnhealthyNodesTest {
     "not Ready, SCTP, true,  'stays on a, whose Node is not Ready, because the node may still forward, and SCTP'",
     "no answer, TCP,  true,  b took over from a",
     "no answer, TCP,  false, 'stays on a, through which the Service does not answer, because'",
-    "no answer, UDP,  false, b took over from a",
+    "no answer, UDP,  true,  'stays on a, through which the Service does not answer, because'",
+    "no answer, DNS,  false, b took over from a",
   })
-  void suspicion_movesAnAddress_onlyIfNoConnectionIsCut(
+  void suspicion_movesAnAddress_onlyIfNoSessionEnds(
       String suspicion, String protocol, boolean rules, String explanation) {
     nodeRules = rules;
     given("abc", null, suspicion.equals("not Ready") ? "a" : null, "live", null);
-    site.service(ServiceBuilder.service("s").exposure(port(protocol, 53)), VIP);
+    site.service(
+        ServiceBuilder.service("s")
+            .exposure(protocol.equals("DNS") ? port("UDP", 53) : port(protocol, 7777)),
+        VIP);
     if (suspicion.equals("no answer")) {
       site.servedElsewhere("a", Map.of(IpAddress.parse(VIP), "b"));
     }
@@ -288,7 +292,8 @@ class UnhealthyNodesTest {
   void ownerWhoseProxyIsDown_losesTheAddress_whenItsRulesAreOutdated(
       String name, boolean rules, String steps, String owner) {
     for (boolean cilium : List.of(false, true)) {
-      // The node rules keep no connections with Cilium, so its harmless moves are those of UDP.
+      // The node rules keep no connections with Cilium, so its harmless moves are those of UDP
+      // requests.
       String protocol = cilium && rules ? "UDP" : "TCP";
       nodeRules = rules;
       observed = new ObservedNodes();
@@ -303,7 +308,11 @@ class UnhealthyNodesTest {
                     proxy(
                         cilium,
                         step.startsWith("+") || (step.startsWith("-") && !node.equals("a")))));
-        var builder = ServiceBuilder.service("s").local().ingress(VIP);
+        var builder =
+            ServiceBuilder.service("s")
+                .local()
+                .ingress(VIP)
+                .annotation("herald.io/udp-sessions", "false");
         var ports = new HashMap<>(port(protocol, step.contains("p") ? 81 : 80).ports());
         if (step.contains("q")) {
           ports.put(2L, new ServicePort(protocol, 443));

@@ -12,7 +12,7 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.report.IpConnectivity;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.report.TakeoverHarm;
+import io.herald.model.sessions.MoveEffects;
 import io.herald.speaker.adapters.OwnReport.Checked;
 import io.herald.speaker.adapters.OwnReport.Command;
 import io.herald.speaker.adapters.OwnReport.Event;
@@ -50,10 +50,8 @@ public final class OwnReportCore {
   private Optional<MemberId> runningMemberId = Optional.empty();
   private boolean leaving;
 
-  /**
-   * Whether losing this node's addresses would have cut connections when its interfaces changed.
-   */
-  private boolean lossCutsConnections;
+  /** Whether losing this node's addresses would have ended sessions when its interfaces changed. */
+  private boolean lossEndsSessions;
 
   /** Creates a core that passes each new report to {@code reporter}. */
   public OwnReportCore(
@@ -90,9 +88,9 @@ public final class OwnReportCore {
     links = changed.links();
     carrierLosses.update(links, inbox.now());
     if (!debouncedLinks.isWaiting()) {
-      lossCutsConnections =
-          TakeoverHarm.cutsAnyOf(
-              self.node(), cluster.plan(), cluster.speakers(), cluster.nodes()::mayRun);
+      lossEndsSessions =
+          MoveEffects.endsSessionsOn(
+              self.node(), cluster.plan(), cluster.speakers(), cluster.nodes());
     }
     publish();
   }
@@ -124,7 +122,7 @@ public final class OwnReportCore {
   /**
    * Returns how much longer than usual this speaker waits before it reports that an interface has
    * lost its carrier, an address or a route. That is the configured takeover delay, or the rest of
-   * the time that proves a failure if the report would cut connections.
+   * the time that proves a failure if the report would end sessions.
    *
    * <p>The wait is longer if the interface that carries the heartbeats has no carrier, and
    * practically unlimited while this node seems to be cut off from the others. The other speakers
@@ -134,7 +132,7 @@ public final class OwnReportCore {
   private Duration lossDelay() {
     TakeoverTiming timing = liveness.takeover();
     Duration proof =
-        lossCutsConnections ? timing.proof().minus(IpConnectivity.GRACE_PERIOD) : Duration.ZERO;
+        lossEndsSessions ? timing.proof().minus(IpConnectivity.GRACE_PERIOD) : Duration.ZERO;
     Duration delay = Collections.max(List.of(timing.delay(), proof));
     IpAddress own = self.address();
     if (links.stream()

@@ -4,17 +4,19 @@ import io.herald.actors.replication.ClusterState;
 import io.herald.announcer.AnnouncerListener;
 import io.herald.health.liveness.TakeoverTiming;
 import io.herald.model.net.IpAddress;
-import io.herald.model.net.IpFamily;
+import io.herald.model.nodes.Outage;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
+import io.herald.model.sessions.MoveEffects;
+import io.herald.model.sessions.TakeoverHarm;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -44,7 +46,7 @@ public final class PrematureTakeovers implements AnnouncerListener {
 
   private final ClusterState cluster;
   private final boolean takesOverEarly;
-  private final BiPredicate<String, IpFamily> keepsConnections;
+  private final String self;
   private final Consumer<String> warn;
   private final LongSupplier nanoTime;
   private final Map<String, Takeover> byFormerOwner = new HashMap<>();
@@ -55,22 +57,18 @@ public final class PrematureTakeovers implements AnnouncerListener {
    * Creates a detector that has seen no takeover yet.
    *
    * @param timing decides whether a takeover can cut connections before a failure is proven
-   * @param keepsConnections tests whether this node's nftables rules forward the packets of an IP
-   *     family to the named previous owner. In that case a takeover resets no connection, and is
-   *     ignored.
    * @param warn publishes a Kubernetes event with the given message
    */
   public PrematureTakeovers(
+      String self,
       ClusterState cluster,
       TakeoverTiming timing,
-      BiPredicate<String, IpFamily> keepsConnections,
       Consumer<String> warn,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.cluster = cluster;
-    takesOverEarly =
-        timing.proof().isZero() && timing.delay().compareTo(TakeoverTiming.DEFAULT_PROOF) < 0;
-    this.keepsConnections = keepsConnections;
+    takesOverEarly = timing.proof().isZero() && timing.delay().compareTo(Outage.DEFAULT_PROOF) < 0;
+    this.self = self;
     this.warn = warn;
   }
 
@@ -79,11 +77,21 @@ public final class PrematureTakeovers implements AnnouncerListener {
     cluster
         .plan()
         .assignment(address)
-        .filter(planned -> takesOverEarly && planned.connections() != Assignment.Connections.NONE)
-        .flatMap(Assignment::owner)
-        .map(Candidate::node)
-        .filter(owner -> !keepsConnections.test(owner, address.family()))
+        .filter(planned -> takesOverEarly && endsSessions(planned))
+        .flatMap(Assignment::lastOwner)
         .ifPresent(owner -> record(owner, new Takeover(address, nanoTime.getAsLong())));
+  }
+
+  private boolean endsSessions(Assignment planned) {
+    Candidate standby = planned.candidate(self).orElse(new Candidate(self, LinkSelection.ALL));
+    return planned
+        .lastOwner()
+        .map(
+            owner ->
+                MoveEffects.ofTakeover(
+                    planned, owner, standby, cluster.speakers(), cluster.nodes()))
+        .filter(TakeoverHarm::endsSessions)
+        .isPresent();
   }
 
   private synchronized void record(String owner, Takeover takeover) {

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.replication.ClusterState;
 import io.herald.health.liveness.TakeoverTiming;
 import io.herald.model.plan.Assignment;
-import io.herald.model.plan.Assignment.Connections;
+import io.herald.model.plan.SessionKind;
+import io.herald.model.plan.Sessions;
 import io.herald.model.testing.Takeovers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,18 +23,20 @@ class PrematureTakeoversTest {
     "the defaults,             0, 5, TCP,  false, 0",
     "an explicit delay of 0s,  0, 0, TCP,  false, 1",
     "an explicit delay of 5s,  5, 0, TCP,  false, 0",
-    "only UDP,                 0, 0, NONE, false, 0",
+    "only DNS,                 0, 0,    ,  false, 0",
+    "UDP flows,                0, 0, UDP,  true,  1",
     "the connections survive,  0, 0, TCP,  true,  0"
   })
   void ownerReturnsSoon(
-      String name, int delay, int proof, Connections kind, boolean survive, int reports) {
-    Assignment address = Takeovers.address("a", "b").withConnections(kind);
+      String name, int delay, int proof, @Nullable SessionKind kind, boolean survive, int reports) {
+    Assignment address =
+        Takeovers.address("a", "b").withSessions(kind == null ? Sessions.of() : Sessions.of(kind));
     ClusterState cluster = new ClusterState();
     cluster.updatePlan(Takeovers.plan(address));
+    cluster.updateSpeakers(Map.of("b", Takeovers.passing("b", survive ? "a" : "c")));
     List<String> events = new ArrayList<>();
     var timing = new TakeoverTiming(Duration.ofSeconds(delay), Duration.ofSeconds(proof));
-    var takeovers =
-        new PrematureTakeovers(cluster, timing, (node, family) -> survive, events::add, () -> 0);
+    var takeovers = new PrematureTakeovers("b", cluster, timing, events::add, () -> 0);
 
     takeovers.tookOver(address.address());
     takeovers.nodeReturned("a");

@@ -54,6 +54,7 @@ final class NodeOutages {
   private final Map<String, Outage> outages = new HashMap<>();
   private Map<String, Long> deadSince = Map.of();
   private Set<String> silent = Set.of();
+  private NodeView view = NodeView.EMPTY;
 
   // Each of these two sets also has the empty name, unless it has no node.
   private final Set<String> brieflySilent = new HashSet<>();
@@ -75,6 +76,7 @@ final class NodeOutages {
   Set<String> update(Map<String, Long> declaredDeadAt, NodeView nodes, long time) {
     now = time;
     deadSince = declaredDeadAt;
+    view = nodes;
     Set<String> silentBefore = silent;
     silent = new HashSet<>(nodes.down());
     silent.addAll(declaredDeadAt.keySet());
@@ -137,6 +139,11 @@ final class NodeOutages {
 
   boolean isEmpty() {
     return outages.isEmpty();
+  }
+
+  /** Returns whether it is proven that the node has failed, so that sessions may be ended. */
+  boolean hasFailed(String node) {
+    return view.hasFailed(node);
   }
 
   boolean isSilent(String node) {

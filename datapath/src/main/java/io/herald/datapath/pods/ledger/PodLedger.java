@@ -337,6 +337,11 @@ public final class PodLedger {
     for (Pod pod : all.values()) {
       PodRecord history = known.get(pod.address());
       NodeCondition node = condition(pod.node());
+      boolean unproven = node == NodeCondition.DEAD && !outages.hasFailed(pod.node());
+      if (unproven && port.affinity()) {
+        // A client's new connection belongs to its session, so it must not go to another pod yet.
+        node = NodeCondition.SILENT;
+      }
       Treatment treatment =
           Treatment.of(condition(history, answers.test(pod), alternative), node, alternative);
       ServicePod key = new ServicePod(address, pod.address());
@@ -344,7 +349,9 @@ public final class PodLedger {
       boolean avoided = treatment == Treatment.SKIP || treatment == Treatment.RESET;
       if (avoided && (isReady || (node.isDead() && wasJustWithdrawn(history, now)))) {
         skipped.add(pod);
-        result.deletions().add(new Deletion(key, port.port(), Evidence.SKIPPED));
+        if (!unproven || !port.hasUdpSessions()) {
+          result.deletions().add(new Deletion(key, port.port(), Evidence.SKIPPED));
+        }
       } else if (isReady) {
         live.add(pod);
       }

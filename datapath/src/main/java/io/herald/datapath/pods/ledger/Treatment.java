@@ -10,7 +10,8 @@ enum Treatment {
 
   /**
    * New connections and UDP flows go to other pods. Established TCP connections keep their
-   * conntrack entries, because they can survive a short outage.
+   * conntrack entries, because they can survive a short outage. UDP flows that are sessions keep
+   * theirs until the failure of the pod's node is proven.
    */
   SKIP,
 

@@ -23,6 +23,9 @@ final class PodHistory {
    */
   private static final int ANSWERS_TO_RETURN = 3;
 
+  /** The number of probes in a row that a pod must miss to be silent. */
+  private static final int REQUIRED_MISSES = 2;
+
   /** The interval between the probes of a pod that is known not to answer. */
   private static final Duration SLOW_INTERVAL = Duration.ofSeconds(1);
 
@@ -34,6 +37,7 @@ final class PodHistory {
 
   private int count;
   private int missedProbesInARow;
+  private long firstMissedAt;
   private ProbeReply lastAnswer = ProbeReply.NONE;
   private boolean suspected;
   private boolean silent;
@@ -65,9 +69,9 @@ final class PodHistory {
    * last {@link #WINDOW} results mix earlier misses with answers may only be overloaded, so it does
    * not become silent yet.
    *
-   * @param requiredMisses the number of probes in a row that a pod must miss to be silent
+   * @param requiredSilence the time over which the pod must have missed every probe
    */
-  void recordProbe(ProbeReply reply, int requiredMisses) {
+  void recordProbe(ProbeReply reply, Duration requiredSilence) {
     boolean answered = reply != ProbeReply.NONE;
     add(answered);
     if (answered) {
@@ -77,12 +81,16 @@ final class PodHistory {
         clear();
       }
     } else {
-      missedProbesInARow++;
+      long latest = probedAt.orElse(0);
+      firstMissedAt = missedProbesInARow++ == 0 ? latest : firstMissedAt;
       // Check whether the pod's unanswered SYNs are all consecutive and the most recent. Each set
       // bit is such a SYN, so this holds if the trailing ones are the only set bits.
       boolean missedInOneRun = Integer.bitCount(misses) == Integer.numberOfTrailingZeros(~misses);
       silent |=
-          clientMissedAt.isPresent() && missedProbesInARow >= requiredMisses && missedInOneRun;
+          clientMissedAt.isPresent()
+              && missedProbesInARow >= REQUIRED_MISSES
+              && latest - firstMissedAt >= requiredSilence.toNanos()
+              && missedInOneRun;
     }
   }
 

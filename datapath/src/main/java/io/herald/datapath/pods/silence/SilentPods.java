@@ -6,6 +6,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.noderules.SilentPod;
+import io.herald.model.nodes.Outage;
 import io.herald.model.plan.AddressMap;
 import io.herald.model.spread.Ports;
 import java.time.Duration;
@@ -31,11 +32,11 @@ import java.util.stream.Stream;
  * <p>Each Service port is judged on its own evidence, so one tenant's pods never affect another's.
  * Not thread-safe; times are those of {@link System#nanoTime}.
  *
- * <p>With session affinity, a pod must miss {@link #REQUIRED_MISSES_WITH_AFFINITY} probes in a row,
- * and gets its clients back when it recovers. A SYN that the node drops by itself, in its forward
- * chain or for lack of a route, raises no suspicion. A node sends at most {@link #MAX_PROBES}
- * probes in each round. They go only to the Service's ready pods, come from the ports above 64063,
- * and never complete a connection.
+ * <p>With session affinity, a pod must miss every probe for {@link Outage#DEFAULT_PROOF}, and gets
+ * its clients back when it recovers. A SYN that the node drops by itself, in its forward chain or
+ * for lack of a route, raises no suspicion. A node sends at most {@link #MAX_PROBES} probes in each
+ * round. They go only to the Service's ready pods, come from the ports above 64063, and never
+ * complete a connection.
  */
 public final class SilentPods {
 
@@ -81,15 +82,6 @@ public final class SilentPods {
    * show that the Service port has a pod that answers.
    */
   private static final int REFERENCES = 2;
-
-  private static final int REQUIRED_MISSES = 2;
-
-  /**
-   * The number of probes in a row that a pod of a Service with session affinity must miss to count
-   * as unresponsive. It is higher than usual, because clients that are sent to another pod lose
-   * their sessions.
-   */
-  private static final int REQUIRED_MISSES_WITH_AFFINITY = 10;
 
   /**
    * A SYN that this node has to send to the port {@code podPort} of a pod, to test whether the pod
@@ -215,8 +207,8 @@ public final class SilentPods {
                 history.recordProbe(
                     reply,
                     examined.get(Key.of(destination)).affinity
-                        ? REQUIRED_MISSES_WITH_AFFINITY
-                        : REQUIRED_MISSES));
+                        ? Outage.DEFAULT_PROOF
+                        : Duration.ZERO));
   }
 
   private Optional<PodHistory> history(Destination destination) {

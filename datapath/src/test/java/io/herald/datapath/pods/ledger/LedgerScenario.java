@@ -12,6 +12,7 @@ import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.Outage;
 import io.herald.model.plan.AddressMap;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
@@ -47,7 +48,8 @@ import java.util.stream.Stream;
  *   <li>A suffix tells the connections to one pod apart, as in {@code b1.x}. {@code crowd=} opens a
  *       hundred connections with the suffix {@code crowd}, which {@code ?entries=} lists once.
  *   <li>{@code table=} is {@code whole}, {@code partial}, {@code unprobed} or {@code absent}. With
- *       {@code wider}, it has a second address.
+ *       {@code wider}, it has a second address. With {@code sticky}, the Service has affinity, and
+ *       with {@code requests}, its UDP flows are no sessions.
  *   <li>{@code ?entries=}, {@code ?skipped=}, {@code ?held=} and {@code ?hurried=} (the ledger asks
  *       for two rounds a second) are assertions.
  * </ul>
@@ -148,6 +150,11 @@ final class LedgerScenario {
     return new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HeartbeatStatus.UNKNOWN, false, kernel, "");
   }
 
+  private Outage outage(String node) {
+    long since = deadSince.get(node);
+    return new Outage(since, false, Map.of(), now - since >= Outage.DEFAULT_PROOF.toNanos());
+  }
+
   private void round() {
     deadSince.keySet().retainAll(nodes("dead"));
     nodes("dead").forEach(node -> deadSince.putIfAbsent(node, now));
@@ -157,7 +164,8 @@ final class LedgerScenario {
             Set.of(),
             Map.of(),
             Map.of(),
-            nodes("awaited"));
+            nodes("awaited"),
+            deadSince.keySet().stream().collect(Collectors.toMap(node -> node, this::outage)));
     Map<String, Long> reported = new HashMap<>(boots);
     nodes("old").forEach(node -> reported.put(node, 0L));
     ledger.update(
@@ -236,7 +244,11 @@ final class LedgerScenario {
                 .map(
                     protocol ->
                         new NodeRulesAddress.Port(
-                            new ServicePort(protocol, 80), false, false, ready))
+                            new ServicePort(protocol, 80),
+                            false,
+                            kind.equals("sticky"),
+                            !kind.equals("requests"),
+                            ready))
                 .toList(),
             Optional.empty(),
             kind.equals("partial")

@@ -70,6 +70,20 @@ class PodLedgerTest {
     new LedgerScenario().play(ONE_POD + script);
   }
 
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a UDP flow outlasts a silence | udp=b1 dead=b mute=b1 +4 ?skipped=b1 dead= mute= +60 ?entries=b1
+          it moves after the proof      | udp=b1 dead=b mute=b1 +5 ?entries=b1 +1 ?entries=
+          single requests move at once  | table=requests udp=b1 dead=b mute=b1 +1 ?entries=
+          affinity waits for the proof  | table=sticky dead=b mute=b1 +5 ?skipped= +1 ?skipped=b1
+          """)
+  void session_endsOnlyWithProof(String what, String script) {
+    new LedgerScenario().play("ready=b1,c2 +70 " + script);
+  }
+
   /** The pod has two connections, b1 and b1.x. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -166,7 +180,7 @@ class PodLedgerTest {
           a pod that left earlier    | ready=c2 +5 dead=b +1 ?skipped=
           the last pods              | dead=b,c +60 ?skipped= ?entries=b1
           a reused IP address        | dead=b +1 ready=b1,c1,c2 +30 ?skipped= ready=c1,c2 +9 ready=c2 unready=c1 +9 ?skipped= ?entries=b1
-          flows move at once         | udp=b1,c2 stray=b1 dead=b +1 ?entries=b1,c2
+          requests move at once      | table=requests udp=b1,c2 stray=b1 dead=b +1 ?entries=b1,c2
           connections wait for 20 s  | dead=b mute=b1 +20 ?entries=b1 +1 ?entries=
           the node returns briefly   | dead=b mute=b1 +15 dead= +1 dead=b +20 ?entries=b1 +1 ?entries=
           this node is cut off       | dead=b mute=b1 awaited=b +40 awaited= +19 ?entries=b1 +1 ?entries=

@@ -136,7 +136,7 @@ class SilentPodsTest {
     serve(1, 3, true);
     answersClients = pod -> !pod.equals(pod(2));
 
-    assertThat(run(1.6)).isEmpty();
+    assertThat(run(5)).isEmpty();
     assertThat(run(1)).containsExactly(pod(2));
   }
 
@@ -386,11 +386,12 @@ class SilentPodsTest {
   void silentPod_needsThreeAnswersInARowToReturn() {
     var history = new PodHistory();
     history.recordClient(false, now);
-    history.recordProbe(ProbeReply.NONE, 1);
+    history.recordProbe(ProbeReply.NONE, Duration.ZERO);
+    history.recordProbe(ProbeReply.NONE, Duration.ZERO);
 
     for (int i = 0; i < 3; i++) {
       assertThat(history.isSilent()).isTrue();
-      history.recordProbe(ProbeReply.ACCEPTED, 1);
+      history.recordProbe(ProbeReply.ACCEPTED, Duration.ZERO);
     }
     assertThat(history.isSilent()).isFalse();
   }

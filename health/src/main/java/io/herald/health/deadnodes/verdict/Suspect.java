@@ -31,16 +31,20 @@ import java.util.Set;
  * discarded, in any state, when the node returns.
  *
  * <pre>
- *         its turn         no answer        DEAD             Handled
- * Waiting -------→ Probing --------→ Voting ---→ DeclaredDead ------→ Closed
- *                   ↑   ↑ ALIVE, UNSURE |            |
- *                   |   +---------------+  VoteAgain |
- *                   +--------------------------------+
+ *         its turn         no answer      DEAD, with proof         Handled
+ * Waiting -------→ Probing --------→ Voting --------------→ DeclaredDead ------→ Closed
+ *                   ↑   ↑    otherwise  |                      |
+ *                   |   +---------------+            VoteAgain |
+ *                   +------------------------------------------+
  * </pre>
  *
  * <p>The speakers take turns, so that normally only one starts a vote. When its turn comes, this
  * speaker probes the node. If the kernel does not answer, it asks the other speakers to probe the
  * kernel too. If the node fails the kubelet check, it asks them to probe the kubelet instead.
+ *
+ * <p>A vote that finds the node dead sends new connections past its pods at once. Marking the pods
+ * makes kube-proxy drop their UDP flows and affinity, so that waits until the node's {@link
+ * io.herald.model.nodes.Outage} is proven, and another vote has agreed.
  *
  * <p>The state also becomes {@code Closed} when another speaker has handled the node, or when the
  * votes have been {@code UNSURE} for {@link Voters#MAX_SILENCE}.
@@ -117,8 +121,8 @@ final class Suspect {
   private final String node;
   private final long missedAt;
 
-  /** The earliest time for a vote, which is later than {@link #missedAt} for a node that flaps. */
-  private final long notBefore;
+  /** The time at which it is this speaker's turn to hold a vote. */
+  private long turnAt;
 
   /**
    * The random ID of the node's speaker process at the time when its heartbeats stopped. If the
@@ -142,10 +146,10 @@ final class Suspect {
    */
   private OptionalLong silentSince = OptionalLong.empty();
 
-  Suspect(String node, Facts facts, Duration delay, long now) {
+  Suspect(String node, Facts facts, long now) {
     this.node = node;
     missedAt = now;
-    notBefore = now + delay.toNanos();
+    turnAt = now;
     process = facts.isSpeakerless(node) ? Optional.empty() : facts.process(node);
   }
 
@@ -175,7 +179,9 @@ final class Suspect {
    */
   void awaitTurn(Transition step) {
     if (state instanceof Waiting || state instanceof Probing) {
-      step.emit(new StartTimer(node, remainingDelay(step).plus(TURN.multipliedBy(turn(step)))));
+      Duration delay = TURN.multipliedBy(turn(step));
+      turnAt = step.now() + delay.toNanos();
+      step.emit(new StartTimer(node, delay));
     }
   }
 
@@ -185,12 +191,8 @@ final class Suspect {
    */
   void advanceIfFirst(Transition step) {
     if (state instanceof Waiting && turn(step) == 0) {
-      step.emit(new StartTimer(node, remainingDelay(step)));
+      awaitTurn(step);
     }
-  }
-
-  private Duration remainingDelay(Transition step) {
-    return Duration.ofNanos(Math.max(0, notBefore - step.now()));
   }
 
   void endSuspicion(Reboot reboot, Transition step) {
@@ -240,6 +242,11 @@ final class Suspect {
 
   private void openVote(SilentNode target, boolean kubelet, Transition step) {
     recordSilence(step);
+    if (isDeclaredDead() && !mayMark(step)) {
+      // Another vote would change nothing yet. Go on probing, because an answer ends the verdict.
+      probeAfter(PROBE_INTERVAL, step);
+      return;
+    }
     Voters voters = step.voters();
     Set<String> asked = voters.votersToAsk(target.host());
     Ballot ballot = new Ballot(voters.seats(), asked.size());
@@ -253,7 +260,7 @@ final class Suspect {
     // Start listing the node's pods during the vote, so that they can be marked not ready sooner.
     // Skip that if the previous vote did not find the node dead, because such votes are repeated
     // often and must not load the API server.
-    if (lastVote.isEmpty() || lastVote.get() == VoteResult.DEAD) {
+    if (mayMark(step) && lastVote.orElse(VoteResult.DEAD) == VoteResult.DEAD) {
       step.emit(new Prepare(node));
     }
     step.emit(new AskVoters(node, kubelet, asked));
@@ -307,8 +314,16 @@ final class Suspect {
     }
   }
 
+  private boolean mayMark(Transition step) {
+    return step.facts().view().hasFailed(node) && step.now() - turnAt >= 0;
+  }
+
   private void declareDead(Transition step) {
     latestFinding = VoteResult.DEAD;
+    if (!mayMark(step)) {
+      probeAfter(PROBE_INTERVAL, step);
+      return;
+    }
     state = new DeclaredDead();
     long retryUntil = silentSince.orElseThrow() + Voters.MAX_SILENCE.toNanos();
     step.emit(new DeclareDead(node, step.failing(), retryUntil));

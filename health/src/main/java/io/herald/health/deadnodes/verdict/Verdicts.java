@@ -33,7 +33,6 @@ public final class Verdicts {
   }
 
   private final Role role;
-  private final Flapping flapping = new Flapping();
   private final Map<String, Suspect> suspects = new TreeMap<>();
 
   public Verdicts(Role role) {
@@ -50,9 +49,9 @@ public final class Verdicts {
       step.emit(new RecordAlive(vote.node()));
     }
     if (event instanceof NodesChanged changed) {
+      followEvidence(changed.before(), step);
       followHeartbeats(changed.before(), step);
       followSpeakerless(changed.before(), step);
-      followKubelets(changed.before(), step);
     } else if (event instanceof VerdictEvent.OfNode ofNode && suspects.containsKey(ofNode.node())) {
       suspects.get(ofNode.node()).handle(ofNode, step);
     }
@@ -118,13 +117,15 @@ public final class Verdicts {
   }
 
   /**
-   * Schedules a vote on each silent node whose kubelet has just been found unresponsive, so that
-   * the vote does not wait for the next regular probe of the node.
+   * Schedules a vote on each silent node whose kubelet has just been found unresponsive, or whose
+   * failure has just been proven, so that the vote does not wait for the next regular probe.
    */
-  private void followKubelets(NodeView before, Transition step) {
+  private void followEvidence(NodeView before, Transition step) {
+    NodeView view = step.facts().view();
     suspects.forEach(
         (node, suspect) -> {
-          if (step.facts().failsKubeletCheck(node) && !before.failsKubeletCheck(node)) {
+          if ((view.failsKubeletCheck(node) && !before.failsKubeletCheck(node))
+              || (view.hasFailed(node) && !before.hasFailed(node))) {
             suspect.awaitTurn(step);
           }
         });
@@ -134,8 +135,7 @@ public final class Verdicts {
     if (role == Role.INITIATOR
         && !isSuspected(node)
         && !step.facts().view().awaited().contains(node)) {
-      Suspect suspect =
-          new Suspect(node, step.facts(), flapping.delay(node, step.now()), step.now());
+      Suspect suspect = new Suspect(node, step.facts(), step.now());
       suspects.put(node, suspect);
       suspect.awaitTurn(step);
       suspects.values().stream()
@@ -148,9 +148,7 @@ public final class Verdicts {
     step.emit(new RecordAlive(node));
     Suspect suspect = suspects.remove(node);
     if (suspect != null) {
-      Reboot found = reboot.apply(suspect);
-      flapping.recordReturn(node, suspect.isDeclaredDead() && found != Reboot.POSSIBLE, step.now());
-      suspect.endSuspicion(found, step);
+      suspect.endSuspicion(reboot.apply(suspect), step);
     }
   }
 }

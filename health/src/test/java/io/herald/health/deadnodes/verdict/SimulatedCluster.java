@@ -24,6 +24,7 @@ import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
+import io.herald.model.testing.Takeovers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -179,13 +180,15 @@ final class SimulatedCluster {
       HeartbeatStatus heartbeat = reaches(node) ? HeartbeatStatus.HEARD : HeartbeatStatus.SILENT;
       Map<String, NodeView.Entry> entries = new HashMap<>(view.nodes());
       entries.put(node, new NodeView.Entry(NodeStatus.UNKNOWN, 0, heartbeat, false, false, node));
-      publish(new NodeView(entries, entries.keySet(), Map.of(), view.speakerless(), Set.of()));
+      publish(
+          Takeovers.withProvenOutages(
+              new NodeView(entries, entries.keySet(), Map.of(), view.speakerless(), Set.of())));
     }
 
     void startRound() {
       Voters voters = verdicts.voters(facts());
       speakerless.update(workers, node -> false, voters::watches, voters.rank(), now());
-      publish(view.withSpeakerless(speakerless.states()));
+      publish(Takeovers.withProvenOutages(view.withSpeakerless(speakerless.states())));
       long round = SpeakerlessNodes.INTERVAL.toMillis();
       for (String node : speakerless.due(now()).keySet()) {
         boolean answered = reaches(node);

@@ -28,6 +28,7 @@ import io.herald.model.nodes.SpeakerlessNode;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.testing.Takeovers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -80,12 +81,13 @@ class VerdictActionsTest {
   private List<VerdictAction> publishView() {
     NodeView before = view;
     view =
-        new NodeView(
-            Map.copyOf(entries),
-            Set.of("b"),
-            Map.copyOf(failures),
-            Map.copyOf(speakerless),
-            Set.of());
+        Takeovers.withProvenOutages(
+            new NodeView(
+                Map.copyOf(entries),
+                Set.of("b"),
+                Map.copyOf(failures),
+                Map.copyOf(speakerless),
+                Set.of()));
     return handle(new NodesChanged(before));
   }
 
@@ -120,14 +122,6 @@ class VerdictActionsTest {
     heartbeat("b", HeartbeatStatus.HEARD);
     now += Duration.ofSeconds(5).toNanos();
     return delay;
-  }
-
-  @Test
-  void flappingNode_isVotedOnLaterAndLater_untilItHasBeenQuiet() {
-    assertThat(Stream.generate(this::flap).limit(7)).containsExactly(0L, 0L, 2L, 4L, 8L, 16L, 16L);
-
-    now += Duration.ofMinutes(1).toNanos();
-    assertThat(flap()).isZero();
   }
 
   private List<VerdictAction> openVote() {

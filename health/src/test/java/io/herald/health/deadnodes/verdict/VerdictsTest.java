@@ -2,6 +2,7 @@ package io.herald.health.deadnodes.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.health.deadnodes.verdict.VerdictAction.DeclareDead;
 import io.herald.health.deadnodes.verdict.VerdictEvent.NodesChanged;
 import io.herald.health.deadnodes.verdict.VerdictEvent.Probed;
 import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
@@ -10,8 +11,10 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.Outage;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** One vote among five speakers, which "a" holds on the silent node "b". */
 class VerdictsTest {
   private final Verdicts verdicts = new Verdicts(Verdicts.Role.INITIATOR);
-  private final Facts facts = facts();
+  private final List<VerdictAction> actions = new ArrayList<>();
+  private Facts facts = facts();
 
   @BeforeEach
   void openVote() {
@@ -72,6 +76,26 @@ class VerdictsTest {
     assertThat(verdicts.declaredDead()).isEmpty();
   }
 
+  @Test
+  void podsAreMarked_onlyAfterTheProof_andAnotherVote() {
+    NodeView proven = facts.view();
+    var unproven = Map.of("b", new Outage(0, false, Map.of(), false));
+    NodeView before =
+        new NodeView(proven.nodes(), proven.watched(), Map.of(), Map.of(), Set.of(), unproven);
+    facts = new Facts("a", facts.reports(), NodeList.NONE, before);
+    vote("a", "c", "d", "e");
+    assertThat(verdicts.declaredDead()).containsExactly("b");
+
+    facts = facts();
+    handle(new NodesChanged(before));
+    handle(new TimerFired("b"));
+    handle(new Probed("b", false));
+    assertThat(actions).noneMatch(DeclareDead.class::isInstance);
+
+    vote("a", "c", "d", "e");
+    assertThat(actions).last().isInstanceOf(DeclareDead.class);
+  }
+
   private void vote(String... silentTo) {
     for (String voter : silentTo) {
       handle(new VoteCast("b", voter, false));
@@ -79,7 +103,7 @@ class VerdictsTest {
   }
 
   private void handle(VerdictEvent event) {
-    verdicts.handle(event, facts, 0);
+    actions.addAll(verdicts.handle(event, facts, 0));
   }
 
   private static Facts facts() {

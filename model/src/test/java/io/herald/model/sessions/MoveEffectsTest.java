@@ -1,19 +1,19 @@
-package io.herald.placement.owners;
+package io.herald.model.sessions;
 
 import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpFamily;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.SessionKind;
 import io.herald.model.report.DataPlane;
 import io.herald.model.report.RingReport;
+import io.herald.model.sessions.MoveEffects.Effect;
+import io.herald.model.sessions.MoveEffects.Route;
+import io.herald.model.sessions.MoveEffects.Side;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServicePort;
-import io.herald.placement.owners.MoveEffects.Effect;
-import io.herald.placement.owners.MoveEffects.Kind;
-import io.herald.placement.owners.MoveEffects.Route;
-import io.herald.placement.owners.MoveEffects.Side;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MoveEffectsTest {
 
   /**
-   * Each word of {@code services} is one Service at the address: a protocol, or TCP with affinity.
+   * Each word of {@code services} is one Service at the address: a protocol, TCP with affinity, a
+   * UDP port of DNS or NTP, or UDP with the annotation that denies sessions.
    */
   @ParameterizedTest
   @CsvSource(
@@ -46,6 +47,10 @@ class MoveEffectsTest {
           SCTP         | true  | true  | KUBE_PROXY            | [SCTP]
           TCP affinity | true  | false | KUBE_PROXY            | [AFFINITY]
           affinity     | true  | true  | KUBE_PROXY            | []
+          TCP dns ntp  | true  | false | KUBE_PROXY            | []
+          dns UDP      | true  | false | KUBE_PROXY            | [UDP]
+          dns          | true  | false | CALICO_EBPF           | [UDP]
+          annotated    | false | false | KUBE_PROXY            | []
           """)
   void effects(
       String services, boolean passesPackets, boolean spread, DataPlane target, String expected) {
@@ -76,7 +81,7 @@ class MoveEffectsTest {
                 List.of(),
                 new Route(DataPlane.KUBE_PROXY, DataPlane.KUBE_PROXY, Optional.empty(), false)))
         .map(Effect::kind)
-        .containsExactly(Kind.UNKNOWN);
+        .containsExactly(SessionKind.UNKNOWN);
   }
 
   @Test
@@ -86,13 +91,23 @@ class MoveEffectsTest {
 
     assertThat(MoveEffects.of(List.of(service("web").exposure(Exposure.NONE).build()), route))
         .map(Effect::kind)
-        .containsExactly(Kind.TCP, Kind.UNKNOWN);
+        .containsExactly(SessionKind.TCP, SessionKind.UNKNOWN);
   }
 
   private static Service with(String word) {
-    boolean affinity = word.equals("affinity");
-    var port = new ServicePort(affinity ? "TCP" : word, 80);
+    ServicePort port =
+        switch (word) {
+          case "affinity" -> new ServicePort("TCP", 80);
+          case "dns" -> new ServicePort("UDP", 53);
+          case "ntp" -> new ServicePort("UDP", 123);
+          case "annotated" -> new ServicePort("UDP", 443);
+          default -> new ServicePort(word, 80);
+        };
     var builder = service("web").exposure(new Exposure(Map.of(1L, port), false, List.of()));
-    return (affinity ? builder.clientAffinity() : builder).build();
+    return switch (word) {
+      case "affinity" -> builder.clientAffinity().build();
+      case "annotated" -> builder.annotation("herald.io/udp-sessions", " False ").build();
+      default -> builder.build();
+    };
   }
 }

@@ -1,0 +1,21 @@
+package io.herald.model.plan;
+
+import java.util.Set;
+
+/**
+ * What the speakers must know of an address's Services to judge a takeover.
+ *
+ * @param kinds the kinds of sessions that depend on the announcing node
+ * @param podsOnlyOnOwner whether no other node than the owner has a serving pod
+ */
+public record Sessions(Set<SessionKind> kinds, boolean podsOnlyOnOwner) {
+
+  public Sessions {
+    kinds = Set.copyOf(kinds);
+  }
+
+  /** Returns the sessions of an address that has pods on other nodes than its owner. */
+  public static Sessions of(SessionKind... kinds) {
+    return new Sessions(Set.of(kinds), false);
+  }
+}
