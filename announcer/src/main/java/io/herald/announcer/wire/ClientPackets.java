@@ -34,7 +34,10 @@ record ClientPackets(String node, Plan plan, Function<ServiceKey, Optional<Expos
     if (!answers.isEmpty() || passesDatagram(received, sent)) {
       return Sample.SERVED;
     }
-    return received.stream().anyMatch(packet -> isRequest(packet) && shouldServe(packet))
+    return received.stream()
+            .anyMatch(
+                packet ->
+                    isRequest(packet) && isInPool(packet.destination()) && shouldServe(packet))
         ? Sample.UNANSWERED
         : Sample.NO_CLIENTS;
   }

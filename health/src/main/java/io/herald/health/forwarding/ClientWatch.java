@@ -30,7 +30,10 @@ public interface ClientWatch {
     ACCEPTED
   }
 
-  /** Returns what has happened since the last call. The first call only starts the observation. */
+  /**
+   * Returns what has happened at the plan's pools since the last call. The first call only starts
+   * the observation.
+   */
   Sample sample(Plan plan);
 
   /** Ends the observation. Does nothing if none is running. */

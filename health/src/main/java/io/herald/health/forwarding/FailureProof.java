@@ -1,5 +1,6 @@
 package io.herald.health.forwarding;
 
+import io.herald.model.plan.Plan;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.sessions.MoveEffects;
@@ -73,9 +74,9 @@ final class FailureProof {
   }
 
   /** Samples the clients while they can decide a suspicion, and otherwise stops the watch. */
-  void watchClients(ClientWatch watch, Topology topology, long now) {
+  void watchClients(ClientWatch watch, Plan plan, long now) {
     if (suspectedSince.isPresent() && !failed && !clients.haveClearedNode()) {
-      clients.record(watch.sample(topology.plan()), now);
+      clients.record(watch.sample(plan), now);
     } else {
       watch.stop();
     }

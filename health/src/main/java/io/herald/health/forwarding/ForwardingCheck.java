@@ -4,7 +4,10 @@ import io.herald.health.forwarding.CiliumTakeover.Probes;
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
 import io.herald.health.liveness.ForwardingResult;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.IpRange;
 import io.herald.model.noderules.ClientAnswer;
+import io.herald.model.plan.Plan;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -150,9 +154,17 @@ public final class ForwardingCheck {
             .toList();
   }
 
-  /** Observes this node's clients while the node is suspected. Call it before each tick. */
+  /**
+   * Observes this node's clients while the node is suspected. Call it before each tick. Only the
+   * suspected IP families count, because a kernel can stop forwarding just one.
+   */
   public void watchClients(ClientWatch watch, long now) {
-    proof.watchClients(watch, topology, now);
+    Set<IpFamily> families = verdict.failure().map(NodeFailure::families).orElse(Set.of());
+    Plan plan = topology.plan();
+    List<IpRange> pools =
+        plan.pools().stream().filter(pool -> families.contains(pool.first().family())).toList();
+    proof.watchClients(
+        watch, new Plan(plan.version(), plan.assignments(), pools, plan.probeTargets()), now);
   }
 
   public void replied(Reply reply) {

@@ -105,7 +105,7 @@ class FailureProofTest {
       long now = Duration.ofSeconds(elapsed).toNanos();
       watch.letter = samples.charAt(Math.min(elapsed, samples.length() - 1));
       proof.update(topology(false), watch.letter != ' ', false, now);
-      proof.watchClients(watch, topology(false), now);
+      proof.watchClients(watch, Plan.EMPTY, now);
       proof.update(topology(false), watch.letter != ' ', false, now);
       if (proof.hasFailed()) {
         break;
@@ -113,7 +113,7 @@ class FailureProofTest {
     }
     assertThat(elapsed).isEqualTo(seconds);
 
-    proof.watchClients(watch, topology(false), Duration.ofSeconds(elapsed).toNanos());
+    proof.watchClients(watch, Plan.EMPTY, Duration.ofSeconds(elapsed).toNanos());
     assertThat(watch.running)
         .as("the watch runs only while it can decide")
         .isEqualTo(seconds == NEVER && !samples.contains("a"));
