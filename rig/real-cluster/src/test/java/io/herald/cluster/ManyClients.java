@@ -31,6 +31,10 @@ final class ManyClients implements AutoCloseable {
             .toList();
   }
 
+  List<String> addresses() {
+    return addresses;
+  }
+
   /**
    * Returns the web page that each client gets, which names the pod's node. It is empty after a
    * failure.

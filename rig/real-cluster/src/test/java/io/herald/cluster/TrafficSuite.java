@@ -26,6 +26,7 @@ import org.junit.platform.suite.api.Suite;
   EndedPodsIT.class,
   ApplicationUpdatesIT.class,
   KubeProxyModelIT.class,
+  SessionsIT.class,
   InterruptionsIT.class,
   DefaultInstallationsIT.class,
   MistakesIT.class,
