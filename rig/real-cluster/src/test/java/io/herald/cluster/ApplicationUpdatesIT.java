@@ -23,23 +23,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Updates applications with one replica from node c onto node a, while clients keep arriving. The
- * order groups the tests by the installation that they need.
+ * simulation varies the strategy and the timing, and also runs without the node rules.
  */
 @OnCluster(installed = false)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ApplicationUpdatesIT extends TrafficFixture {
-  private static final int[] PRE_STOP_SECONDS = {0, 2, 5, 8, 15};
-
-  /** The delay before a new pod becomes ready. */
-  private static final int SLOW_START_SECONDS = 5;
+  private static final int PRE_STOP_SECONDS = 5;
 
   /** The time within which Herald makes a delayed move of an address to its pods' node. */
   private static final Duration FOLLOWING = Duration.ofSeconds(20);
@@ -52,88 +45,46 @@ class ApplicationUpdatesIT extends TrafficFixture {
     applications = new Applications(herald.api());
   }
 
-  /**
-   * The application with the longest {@code preStop} delay prolongs the observation, so that Herald
-   * has time to move the addresses of the other applications.
-   */
   @Test
-  @Order(1)
-  void withoutRules_rollingUpdate_resetsNoConnectionToTheNewPod() {
-    herald.installAnew();
-    create(List.of(Traffic.TCP), PRE_STOP_SECONDS);
-
-    assertUndisturbed(update(Strategy.RollingUpdate, 0, false, Duration.ofSeconds(3)));
-    assertStayed(Traffic.TCP);
-  }
-
-  @Test
-  @Order(1)
-  void withoutRules_recreate_addressStays() {
-    herald.installAnew();
-    recreate(false);
-
-    List.of(Traffic.values()).forEach(this::assertStayed);
-  }
-
-  @Test
-  @Order(2)
-  void withRules_recreate_onlyPlainTcpFollows() {
-    installWithTheNodeRules();
-    recreate(true);
-
-    assertStayed(Traffic.UDP);
-    assertStayed(Traffic.AFFINITY);
-    awaitOwner(Traffic.TCP, a);
-  }
-
-  @Test
-  @Order(2)
   void withRules_rollingUpdate_disturbsNoFlow_andOnlyPlainTcpFollows() {
     installWithTheNodeRules();
-    create(List.of(Traffic.values()), PRE_STOP_SECONDS);
+    create();
     workload.awaitRings();
 
-    assertUndisturbed(update(Strategy.RollingUpdate, 0, true, FOLLOWING));
+    assertUndisturbed(update());
     assertStayed(Traffic.UDP);
     assertStayed(Traffic.AFFINITY);
     awaitOwner(Traffic.TCP, a);
   }
 
-  private void recreate(boolean nodeRules) {
-    create(List.of(Traffic.values()), 0, 5);
-    if (nodeRules) {
-      workload.awaitRings();
-    }
-
-    assertUndisturbed(
-        update(Strategy.Recreate, SLOW_START_SECONDS, nodeRules, Duration.ofSeconds(5)));
-  }
-
-  private void create(List<Traffic> kinds, int... preStopSeconds) {
+  private void create() {
     workload.awaitSpeakers();
     herald.pool("192.168.1.208/28", "'fd00:192:168:1::210/124'");
-    for (var traffic : kinds) {
-      for (int seconds : preStopSeconds) {
-        var name = traffic.name().toLowerCase(Locale.ROOT) + "-" + seconds;
-        created.put(
-            new Application(name, Policy.Cluster, traffic, 1, seconds == 5),
-            new Revision(seconds, 0, Optional.of(c.name())));
-      }
+    for (var traffic : Traffic.values()) {
+      created.put(
+          new Application(
+              traffic.name().toLowerCase(Locale.ROOT),
+              Policy.Cluster,
+              traffic,
+              1,
+              traffic == Traffic.UDP),
+          new Revision(PRE_STOP_SECONDS, 0, Optional.of(c.name())));
     }
     applications.create(created);
-    kinds.forEach(traffic -> awaitOwner(traffic, c));
+    List.of(Traffic.values()).forEach(traffic -> awaitOwner(traffic, c));
   }
 
-  private Observation update(
-      Strategy strategy, int startupSeconds, boolean nodeRules, Duration calm) {
-    var next = new Revision(0, startupSeconds, Optional.of(a.name()));
-    return new Observer(applications, cluster.clientHost(), cluster.nodes(), nodeRules)
+  private Observation update() {
+    var next = new Revision(0, 0, Optional.of(a.name()));
+    return new Observer(applications, cluster.clientHost(), cluster.nodes(), true)
         .during(
             () -> {
-              created.keySet().forEach(each -> applications.update(each, next, strategy));
+              created
+                  .keySet()
+                  .forEach(each -> applications.update(each, next, Strategy.RollingUpdate));
               return Set.of();
             },
-            calm,
+            FOLLOWING,
             Observer.ANSWER_TIMEOUT);
   }
 

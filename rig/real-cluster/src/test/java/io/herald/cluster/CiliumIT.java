@@ -121,6 +121,7 @@ class CiliumIT {
     @Order(5)
     void agentIsDead_itsNodeGetsNoNewAddresses_andLosesThoseWhosePodsChange() {
       installAndServe();
+      removeUdpPorts();
 
       withoutProxy(
           Cilium.AGENT,

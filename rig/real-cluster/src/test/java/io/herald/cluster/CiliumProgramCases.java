@@ -66,6 +66,7 @@ abstract class CiliumProgramCases extends CiliumFixture {
   @Order(3)
   void announcingNodeIsSilent_newConnectionsAreServed_andNoneBreaks() {
     installAndServe();
+    removeUdpPorts();
     for (int millis : List.of(300, 1500, 4000)) {
       var what = "the announcing node is silent for " + millis + " ms";
       assertSurvive(
@@ -239,6 +240,7 @@ abstract class CiliumProgramCases extends CiliumFixture {
   @Order(6)
   void announcingNodeLosesPower_everyConnectionContinuesOrIsReset() {
     installAndServe();
+    removeUdpPorts();
     try (var connections = open();
         var requests = request(CLUSTER_ADDRESS)) {
       pause(1000);
@@ -265,7 +267,8 @@ abstract class CiliumProgramCases extends CiliumFixture {
                   outcomes.stream().filter(each -> !each.broken()).count(),
                   hanging.size()));
       assertThat(hanging).isEmpty();
-      assertThat(lost).as("requests lost, of 40 in each second").isLessThanOrEqualTo(30);
+      // Cilium cannot skip pods, so the dead pod gets a third of the requests until it is marked.
+      assertThat(lost).as("requests lost, of 40 in each second").isLessThanOrEqualTo(110);
     }
   }
 
@@ -279,7 +282,7 @@ abstract class CiliumProgramCases extends CiliumFixture {
       assertThat(announcers()).containsExactly(a);
       assertThat(learned.end()).noneMatch(Outcome::broken);
     }
-    assertTakeoversWait("without the program", List.of(1500));
+    assertTakeoversWait("without the program");
     var echo = new InetSocketAddress(ADDRESS, Target.ECHO_PORT);
     try (var busy = open();
         var idle = connect(echo, 0)) {

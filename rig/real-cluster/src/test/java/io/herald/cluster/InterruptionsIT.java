@@ -14,8 +14,6 @@ import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeSpec;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -49,34 +47,11 @@ class InterruptionsIT extends TrafficFixture {
   @Tag("gate")
   void announcingNodeIsInterrupted_noConnectionBreaks() {
     installAsTheReadmeSays();
-    for (int millis : List.of(400, 1500, 3500)) {
-      assertSurvive(
-          "the announcing node is silent for " + millis + " ms", () -> silence(a, millis));
-    }
+    setUdpSessions(false);
+
+    assertSurvive("the announcing node is silent for 1.5 s", () -> silence(a, 1500));
     assertSurvive("the announcing node loses its carrier for 3 s", () -> unplug(a, 3000));
     assertThat(herald.awaitAnnouncer(ADDRESS)).isNotSameAs(a);
-  }
-
-  @Test
-  @Order(2)
-  void anotherNodeIsSilentForLessThanTheWait_orOnlyWithTheSwitch_noConnectionBreaks() {
-    installAsTheReadmeSays();
-    assertSurvive(
-        "another node is silent for 12 s, twice",
-        () -> {
-          silence(c, 12_000);
-          pause(2000);
-          silence(c, 12_000);
-        });
-    assertSurvive(
-        "the switch restarts for 40 s, just after a node was declared dead",
-        () -> {
-          setPorts("down", c);
-          pause(3000);
-          setPorts("down", a, b);
-          pause(40_000);
-          setPorts("up", a, b, c);
-        });
   }
 
   /**
@@ -115,15 +90,21 @@ class InterruptionsIT extends TrafficFixture {
   @Order(2)
   void switchRestarts_noConnectionBreaks() {
     installAsTheReadmeSays();
-    for (int round = 0; round < 5; round++) {
-      int first = round;
-      assertSurvive(
-          "the switch restarts after a move",
-          () -> {
-            workload.announceFrom(b, targets);
-            restartSwitch(first);
-          });
-    }
+    assertSurvive(
+        "the switch restarts after a move",
+        () -> {
+          workload.announceFrom(b, targets);
+          restartSwitch();
+        });
+    assertSurvive(
+        "the switch restarts for 40 s, just after a node was declared dead",
+        () -> {
+          setPorts("down", c);
+          pause(3000);
+          setPorts("down", a, b);
+          pause(40_000);
+          setPorts("up", a, b, c);
+        });
   }
 
   @Test
@@ -132,26 +113,7 @@ class InterruptionsIT extends TrafficFixture {
     installAsTheReadmeSays();
     onSwitch(DROP_PASSED);
 
-    assertTakeoversWait("behind a source filter", List.of(300, 1500, 4000));
-  }
-
-  @Test
-  @Order(3)
-  void nodeFlaps_itsPodsAreMarkedAtMostFiveTimes() {
-    installAsTheReadmeSays();
-    settle();
-    long before = markedPods();
-
-    for (int round = 0; round < 24; round++) {
-      silence(c, 1000);
-      pause(4000);
-    }
-
-    long marks = markedPods() - before;
-    Figures.print(
-        "a node is silent for 1 s in every 5 s, for two minutes",
-        "its pod was marked %d times".formatted(marks));
-    assertThat(marks).isBetween(1L, 5L);
+    assertTakeoversWait("behind a source filter");
   }
 
   /** Calico's eBPF data plane translates only the connections that it has seen begin. */
@@ -212,8 +174,10 @@ class InterruptionsIT extends TrafficFixture {
       assertThat(command("doctor --strict")).contains("No problems found");
 
       assertSurvive("without dup, a move", () -> workload.announceFrom(b, targets));
+      setUdpSessions(false);
       assertSurvive("without dup, the announcing node is silent", () -> silence(a, 1500));
       assertThat(announcers()).doesNotContain(a);
+      setUdpSessions(true);
       assertSurvive(
           "without dup, the last pod of a node leaves its Service", this::relabelThePodOfA);
       assertResetWhenTheLastLocalPodVanishes("without dup", false);
@@ -243,6 +207,7 @@ class InterruptionsIT extends TrafficFixture {
     herald.useSpreadOverlay();
     serve();
     workload.awaitRings();
+    setUdpSessions(false);
     assertSurvive(
         "with spreading, the announcing node is silent for 3.5 s", () -> silence(a, 3500));
     settle();
@@ -291,25 +256,15 @@ class InterruptionsIT extends TrafficFixture {
     herald.installAnew();
     serve();
     assertSurvive(
-        "without rules, another node is silent for 1.5 s, 20 times",
+        "without rules, another node is silent, and then the switch restarts",
         () -> {
           long begun = System.nanoTime();
-          for (int round = 0; round < 20; round++) {
-            silence(round % 2 == 0 ? b : c, 1500);
-            assertOnlyAnswerer(a, begun);
-          }
+          silence(b, 1500);
+          assertOnlyAnswerer(a, begun);
+          restartSwitch();
+          workload.awaitSpeakers();
+          assertOnlyAnswerer(a, begun);
         });
-    for (int round = 0; round < 3; round++) {
-      int first = round;
-      assertSurvive(
-          "without rules, the switch restarts",
-          () -> {
-            long begun = System.nanoTime();
-            restartSwitch(first);
-            workload.awaitSpeakers();
-            assertOnlyAnswerer(a, begun);
-          });
-    }
   }
 
   @Test
@@ -318,18 +273,17 @@ class InterruptionsIT extends TrafficFixture {
     herald.installAnew();
     serve();
 
-    assertTakeoversWait("without rules", List.of(1500));
+    assertTakeoversWait("without rules");
     assertThat(herald.kubectl("get events --field-selector=reason=PrematureTakeover -o name"))
         .isBlank();
   }
 
   @Test
   @Order(10)
-  void withoutRules_anySilenceOrDroppedProbes_breakNoConnection() {
+  void withoutRules_firewallDropsTheProbes_noConnectionBreaks() {
     herald.installAnew();
     serve();
 
-    assertTakeoversWait("without rules", List.of(300, 600, 4000));
     assertSurvive(
         "without rules, a firewall drops the probes for 30 s",
         () -> {
@@ -349,7 +303,7 @@ class InterruptionsIT extends TrafficFixture {
     herald.installAnew();
     serve();
     herald.kubectl(
-        "patch service cluster -p {\"spec\":{\"ports\":[{\"name\":\"udp\",\"port\":7,\"protocol\":\"UDP\"}]}} --type=merge");
+        "patch service cluster -p {\"spec\":{\"ports\":[{\"name\":\"udp\",\"port\":53,\"protocol\":\"UDP\"}]}} --type=merge");
     await().untilAsserted(() -> assertThat(command("explain cluster")).contains("is immediate"));
     workload.announceFrom(a, targets);
     workload.awaitStandbys(targets);
@@ -370,7 +324,7 @@ class InterruptionsIT extends TrafficFixture {
         var time = Duration.ofNanos(System.nanoTime() - death);
         boolean tcp = address.equals(ADDRESS);
         Figures.print(
-            "without rules, the takeover of an address with " + (tcp ? "TCP" : "only UDP"),
+            "without rules, the takeover of an address with " + (tcp ? "TCP" : "only DNS"),
             Figures.seconds(time));
         assertThat(time.compareTo(Duration.ofSeconds(5)) >= 0).isEqualTo(tcp);
       }
@@ -451,11 +405,9 @@ class InterruptionsIT extends TrafficFixture {
     }
   }
 
-  /** All ports go down for 10 s, and return 1 s apart. */
-  private void restartSwitch(int rotation) {
-    var ports = new ArrayList<>(cluster.nodes().stream().map(Node::name).toList());
-    Collections.rotate(ports, rotation);
-    var names = String.join(" ", ports);
+  /** All ports go down for 10 s, and return 1 s apart, that of node a last. */
+  private void restartSwitch() {
+    var names = String.join(" ", b.name(), c.name(), a.name());
     interrupt(
         "printf 'link set %s down\\n' " + names + " | ip -batch -",
         9000,

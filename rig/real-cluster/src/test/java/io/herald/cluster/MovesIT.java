@@ -147,6 +147,7 @@ class MovesIT extends TrafficFixture {
             herald.awaitSpeakers();
             workload.awaitRings();
             workload.awaitStandbys(targets);
+            setUdpSessions(false);
             var api = cluster.lan().host(HostNames.API);
             api.isolate();
             try {
@@ -346,6 +347,7 @@ class MovesIT extends TrafficFixture {
   @Order(1)
   void kubeProxyIsDead_anAddressLeavesWhenItsPodsAreReplaced() {
     installAsTheReadmeSays();
+    removeUdpPorts();
     settle();
 
     withoutProxy(Machine.KUBE_PROXY, () -> assertAddressLeavesWhenItsPodsAreReplaced(true));

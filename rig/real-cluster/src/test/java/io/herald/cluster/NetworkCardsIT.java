@@ -9,7 +9,6 @@ import io.herald.lab.network.HostAddresses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -148,8 +147,7 @@ class NetworkCardsIT extends TrafficFixture {
     }
 
     settle();
-    herald.kubectl("cordon " + a);
-    await().during(Duration.ofSeconds(3)).until(() -> announcers().equals(Set.of(a)));
+    removeUdpPorts();
     herald.kubectl(
         "drain "
             + a

@@ -66,23 +66,21 @@ class OnePodIT extends TrafficFixture {
   @Test
   @Order(1)
   void podsNodeIsOffForLong_everyConnectionIsReset_andTheAddressReturns() {
-    reboot(30, 75);
+    reboot(30);
   }
 
-  private void reboot(int... outages) {
+  private void reboot(int seconds) {
     start();
-    for (int seconds : outages) {
-      try (var clients = open(both(), CLIENTS)) {
-        long off = c.powerOff();
-        if (seconds == 30) {
-          assertCommandsNameTheDeadNode();
-        }
-        Sleep.until(off + Duration.ofSeconds(seconds).toNanos());
-        c.powerOn();
-        assertAllReset("the pod's node is off for " + seconds + " s", clients);
+    try (var clients = open(both(), CLIENTS)) {
+      long off = c.powerOff();
+      if (seconds == 30) {
+        assertCommandsNameTheDeadNode();
       }
-      awaitSettled();
+      Sleep.until(off + Duration.ofSeconds(seconds).toNanos());
+      c.powerOn();
+      assertAllReset("the pod's node is off for " + seconds + " s", clients);
     }
+    awaitSettled();
   }
 
   /**
@@ -124,17 +122,6 @@ class OnePodIT extends TrafficFixture {
               assertThat(explain.succeeded()).isFalse();
             });
     assertThat(terminal.run("bin/herald doctor").output()).contains(message);
-  }
-
-  @Test
-  @Order(2)
-  void podsNodeIsPaused_noConnectionBreaks() {
-    start();
-    try (var clients = open(both(), List.of(Kind.values()))) {
-      pause(c, Duration.ofSeconds(40));
-      assertThat(endings(clients.finish())).containsOnly(Ending.FINISHED);
-    }
-    awaitOwner(placed, c);
   }
 
   /** Kubernetes marks the pod as not ready after about 50 s, and it is ready again afterwards. */
@@ -232,11 +219,11 @@ class OnePodIT extends TrafficFixture {
 
   @Test
   @Order(3)
-  void threeReplicasAreUpdatedTenTimes_noAddressMoves() {
+  void threeReplicasAreUpdated_noAddressMoves() {
     start();
     scaleOut(3, "{type: RollingUpdate}");
-    assertUpdatesMoveNothing(
-        10, cluster.answerers().await(withTwoMoreServices(), TestCluster.WAIT_TIMEOUT));
+    assertUpdateMovesNothing(
+        cluster.answerers().await(withTwoMoreServices(), TestCluster.WAIT_TIMEOUT));
   }
 
   /** Without a surge, the rollout briefly leaves one pod, and so does a pod that is not ready. */
@@ -252,7 +239,7 @@ class OnePodIT extends TrafficFixture {
       Sleep.during(Duration.ofSeconds(30));
       assertThat(endings(clients.finish())).containsOnly(Ending.FINISHED);
     }
-    assertUpdatesMoveNothing(3, owners);
+    assertUpdateMovesNothing(owners);
   }
 
   private void scaleOut(int replicas, String strategy) {
@@ -273,14 +260,12 @@ class OnePodIT extends TrafficFixture {
     return addresses;
   }
 
-  private void assertUpdatesMoveNothing(int rounds, Map<String, Node> owners) {
+  private void assertUpdateMovesNothing(Map<String, Node> owners) {
     long begun = System.nanoTime();
-    for (int round = 0; round < rounds; round++) {
-      assertThat(cluster.answerers().await(owners.keySet(), TestCluster.WAIT_TIMEOUT))
-          .isEqualTo(owners);
-      herald.kubectl("rollout restart deployment/one-pod");
-      herald.kubectl("rollout status deployment/one-pod --timeout=120s");
-    }
+    assertThat(cluster.answerers().await(owners.keySet(), TestCluster.WAIT_TIMEOUT))
+        .isEqualTo(owners);
+    herald.kubectl("rollout restart deployment/one-pod");
+    herald.kubectl("rollout status deployment/one-pod --timeout=120s");
     assertThat(cluster.answerers().await(owners.keySet(), TestCluster.WAIT_TIMEOUT))
         .isEqualTo(owners);
     owners

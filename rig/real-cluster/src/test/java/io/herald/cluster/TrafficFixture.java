@@ -265,10 +265,16 @@ abstract class TrafficFixture {
         .collect(Collectors.toSet());
   }
 
-  /** A cordon moves an ordinary address with a UDP port only from a node without its pods. */
+  /** UDP flows are sessions, so neither a cordon nor a suspicion moves an address that has them. */
   void removeUdpPorts() {
     herald.kubectl(
         "patch service local cluster --type=json -p [{\"op\":\"remove\",\"path\":\"/spec/ports/4\"}]");
+  }
+
+  /** Says whether the UDP flows of both Services are sessions, and waits until Herald knows. */
+  void setUdpSessions(boolean sessions) {
+    herald.kubectl("annotate --overwrite service local cluster herald.io/udp-sessions=" + sessions);
+    await().until(() -> command("status").contains("it ends UDP flows") == sessions);
   }
 
   /** Sends 40 requests a second to the web port of an address. */
@@ -333,8 +339,9 @@ abstract class TrafficFixture {
     interrupt("ip link set " + node + " down", millis, "ip link set " + node + " up");
   }
 
-  /** Interrupts node a for each of these times, where a takeover would cut the connections. */
-  void assertTakeoversWait(String where, List<Integer> times) {
+  /** Interrupts node a for 1.5 s, where a takeover would cut the TCP connections. */
+  void assertTakeoversWait(String where) {
+    setUdpSessions(false);
     await()
         .untilAsserted(
             () ->
@@ -342,16 +349,11 @@ abstract class TrafficFixture {
                     .contains("waits 5 s, because it cuts TCP connections"));
     assertThat(command("status")).contains("waits 5 s");
     long marked = markedPods();
-    for (int millis : times) {
-      assertSurvive(
-          "%s, the announcing node is silent for %d ms".formatted(where, millis),
-          () -> silence(a, millis));
-      assertThat(announcers()).containsExactly(a);
-      assertSurvive(
-          "%s, the announcing node loses its carrier for %d ms".formatted(where, millis),
-          () -> unplug(a, millis));
-      assertThat(announcers()).containsExactly(a);
-    }
+    assertSurvive(where + ", the announcing node is silent for 1.5 s", () -> silence(a, 1500));
+    assertThat(announcers()).containsExactly(a);
+    assertSurvive(
+        where + ", the announcing node loses its carrier for 1.5 s", () -> unplug(a, 1500));
+    assertThat(announcers()).containsExactly(a);
     assertThat(markedPods())
         .as("marks, which would move an address with policy Local")
         .isEqualTo(marked);

@@ -9,8 +9,6 @@ public record Event(Type type, String subject, Instant from, Instant until) {
   public enum Type {
     /** The operator asked Herald to move this address. */
     MOVE_REQUESTED,
-    /** A node is cordoned. */
-    CORDONED,
     /** This pod ended without closing its connections. */
     VANISHED,
     /** This pod accepted no connections. */

@@ -69,7 +69,17 @@ public record Outage(ServicePort port, String workingNode, Instant from, Instant
 
   private static boolean moveMayWait(Probe probe, Optional<String> owner, Observation seen) {
     return happens(Type.PROXY_PAUSED, owner, probe, seen)
-        || (!seen.nodeRules() && happens(Type.SILENT, owner, probe, seen));
+        || (happens(Type.SILENT, owner, probe, seen) && moveEndsSessions(probe, seen));
+  }
+
+  /** The node rules keep only the TCP connections of an address. */
+  private static boolean moveEndsSessions(Probe probe, Observation seen) {
+    return !seen.nodeRules()
+        || seen.probes().stream()
+            .map(Probe::port)
+            .anyMatch(
+                port ->
+                    port.address().equals(probe.port().address()) && port.traffic() != Traffic.TCP);
   }
 
   /**

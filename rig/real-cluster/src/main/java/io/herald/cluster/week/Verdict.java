@@ -40,14 +40,6 @@ public enum Verdict {
   LAST_LOCAL_POD_LOST,
   /** An exception: the Service has lost its address or its port. */
   PORT_LOST,
-  /**
-   * An exception: a suspicion moved the address, and a flow or session was rerouted. Herald moves
-   * an address at once if that cuts no TCP connection.
-   */
-  REROUTED_ON_SUSPICION,
-  /** An exception: a UDP flow was rerouted, because its node was cordoned and had no pod. */
-  REROUTED_BY_CORDON,
-
   /** A violation: the client broke, and its twin went on. */
   CUT,
   /** A violation: the pod ended, and the client was not told. */
@@ -173,14 +165,7 @@ public enum Verdict {
     if (visit.port().policy() == Policy.Local && entryHadNoPod(visit, seen)) {
       return Optional.of(LAST_LOCAL_POD_LOST);
     }
-    if (visit.kind() == Kind.FLOW
-        && visit.ending() == Ending.REROUTED
-        && during(visit, seen, Type.CORDONED)
-            .anyMatch(event -> event.subject().equals(visit.entry()))
-        && entryHadNoPod(visit, seen)) {
-      return Optional.of(REROUTED_BY_CORDON);
-    }
-    return Optional.of(REROUTED_ON_SUSPICION).filter(any -> followsASuspicion(visit, seen));
+    return Optional.empty();
   }
 
   /** Returns whether the client's entry node had no ready pod shortly before the client broke. */
@@ -194,20 +179,6 @@ public enum Verdict {
     return Stream.concat(Stream.of(from), local.stream().map(Endpoint::withdrawn))
         .filter(time -> !time.isBefore(from) && !time.isAfter(until))
         .anyMatch(time -> local.stream().noneMatch(each -> each.isReadyAt(time)));
-  }
-
-  /**
-   * Returns whether the address may have left a suspected node, or returned to it. A return affects
-   * only the clients that arrived after the suspicion had begun.
-   */
-  private static boolean followsASuspicion(Visit visit, Observation seen) {
-    return visit.ending() == Ending.REROUTED
-        && (visit.kind() == Kind.FLOW || seen.nodeRules())
-        && during(visit, seen, Type.SILENT, Type.PROXY_PAUSED)
-            .anyMatch(
-                event ->
-                    event.subject().equals(visit.entry())
-                        || event.overlaps(visit.begun(), visit.begun(), PROMPTLY));
   }
 
   /** Returns the events that lasted during the client's last request, or until shortly before. */

@@ -161,7 +161,7 @@ public final class Week {
       case STALLED_CLIENT -> pods.stalledClients(subject(action));
       case CORDON -> {
         kubectl("cordon " + action.subject());
-        events.add(Event.during(Type.CORDONED, action.subject(), () -> Sleep.during(CORDONED)));
+        Sleep.during(CORDONED);
         kubectl("uncordon " + action.subject());
       }
       case ADD_NODE -> {

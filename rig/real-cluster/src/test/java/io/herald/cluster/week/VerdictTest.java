@@ -70,15 +70,10 @@ class VerdictTest {
           the request comes later         | CONNECTION | RESET    | 10    | false | MOVE_REQUESTED 10.0.0.1 52 99  | CUT
           a request for another address   | CONNECTION | RESET    | 10    | false | MOVE_REQUESTED 10.0.0.2 49 99  | CUT
           a connection in a silence       | CONNECTION | RESET    | 10    | false | SILENT a 49 52                 | CUT
-          a flow in a silence             | FLOW       | REROUTED | 10    | false | SILENT a 49 52                 | REROUTED_ON_SUSPICION
-          a flow hangs in a silence       | FLOW       | HUNG     | 10    | false | SILENT a 49 52                 | CUT
-          a flow long after a silence     | FLOW       | REROUTED | 10    | false | SILENT a 40 44                 | CUT
-          another node is silent          | FLOW       | REROUTED | 10    | false | SILENT b 47 49                 | CUT
-          the address returns to it       | FLOW       | REROUTED | 48    | false | SILENT b 47 49                 | REROUTED_ON_SUSPICION
-          a flow and a paused proxy       | FLOW       | REROUTED | 10    | false | PROXY_PAUSED a 40 60           | REROUTED_ON_SUSPICION
+          a flow in a silence             | FLOW       | REROUTED | 10    | false | SILENT a 49 52                 | CUT
+          a flow and a paused proxy       | FLOW       | REROUTED | 10    | false | PROXY_PAUSED a 40 60           | CUT
           a flow and a paused speaker     | FLOW       | REROUTED | 10    | false | PAUSED a 49 52                 | CUT
-          a session in a silence          | SESSION    | REROUTED | 10    | true  | SILENT a 49 52                 | REROUTED_ON_SUSPICION
-          the same without rules          | SESSION    | REROUTED | 10    | false | SILENT a 49 52                 | CUT
+          a session in a silence          | SESSION    | REROUTED | 10    | true  | SILENT a 49 52                 | CUT
           """)
   void event_excusesOnlyTheMovesThatItMayCause(
       String name,
@@ -128,21 +123,6 @@ class VerdictTest {
     var visit = visit(port(policy, Traffic.TCP), kind, 10, Ending.RESET, Ending.FINISHED);
 
     assertThat(Verdict.of(visit, seen(rules, endpoints, null))).isEqualTo(expected);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "FLOW,    b, CORDONED a 49 64, REROUTED_BY_CORDON",
-    "FLOW,    a, CORDONED a 49 64, CUT",
-    "FLOW,    b, CORDONED b 49 64, CUT",
-    "SESSION, b, CORDONED a 49 64, CUT"
-  })
-  void cordon_excusesOnlyTheFlowsOfANodeWithoutAPod(
-      Kind kind, String podsNode, String event, Verdict expected) {
-    var endpoints = List.of(new Endpoint("web", "own", podsNode, time(0), Observation.NEVER));
-    var visit = visit(PORT, kind, 10, Ending.REROUTED, Ending.FINISHED);
-
-    assertThat(Verdict.of(visit, seen(true, endpoints, event))).isEqualTo(expected);
   }
 
   /** The client's pod has vanished, and its twin hangs. */
@@ -200,6 +180,7 @@ class VerdictTest {
           some pods are dead                 | +bb-b+cbbc-bb+                  | TCP      | true  |           |                      | false
           a takeover waits                   | +bbbbbbbbbbbbbb+                | TCP      | false |           | SILENT a 50 53       | false
           the rules need no wait             | +bbbbbbbbbbbbbb+                | TCP      | true  |           | SILENT a 50 53       | true
+          UDP flows need it                  | +bbbbbbbbbbbbbb+                | UDP      | true  |           | SILENT a 50 53       | false
           another node is silent             | +bbbbbbbbbbbbbb+                | TCP      | false |           | SILENT c 50 53       | true
           the outage outlasts the silence    | +bbbbbbbbbbbbbb+                | TCP      | false |           | SILENT a 50 51       | true
           the owner's proxy is paused        | +bbbbbbbbbbbbbb+                | TCP      | true  |           | PROXY_PAUSED a 40 60 | false
