@@ -175,7 +175,7 @@ class SessionsIT extends TrafficFixture {
   @Tag("timed")
   void withoutRules_ownerStopsForwarding_theAddressMoves() {
     start(false);
-    var web = service("web", ALL_PODS + WEB + ", ipFamilyPolicy: RequireDualStack");
+    var web = service("web", ALL_PODS + WEB);
     // The IPv6 clients are still served after ip_forward=0, which must not clear the node for IPv4.
     try (var pages = request(web);
         var overIpv6 = request(herald.awaitAddresses("web", 2).get(1))) {
@@ -331,17 +331,17 @@ class SessionsIT extends TrafficFixture {
     serve();
   }
 
-  /** Creates a Service, and returns its first address. */
+  /** Creates a dual-stack Service, and returns its IPv4 address. */
   private String service(String name, String fields) {
     herald.apply(
         """
         apiVersion: v1
         kind: Service
         metadata: {name: %s}
-        spec: {type: LoadBalancer, %s}
+        spec: {type: LoadBalancer, ipFamilyPolicy: RequireDualStack, %s}
         """
             .formatted(name, fields));
-    return await().until(() -> herald.addresses(name), all -> !all.isEmpty()).get(0);
+    return herald.awaitAddresses(name, 2).get(0);
   }
 
   private void announceFrom(Node node, String... addresses) {
