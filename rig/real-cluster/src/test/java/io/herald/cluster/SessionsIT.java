@@ -121,7 +121,7 @@ class SessionsIT extends TrafficFixture {
     choosePod(others.get(0), true);
     var address = service("local", CHOSEN_POD + WEB + ", externalTrafficPolicy: Local");
     workload.awaitRings();
-    announceFrom(others.get(0), address);
+    assertThat(herald.awaitAnnouncer(address)).isSameAs(others.get(0));
     assertThat(herald.allocator()).isSameAs(allocator);
 
     cluster.machine(allocator).pauseSpeaker();
