@@ -236,13 +236,16 @@ class SessionsIT extends TrafficFixture {
     targets = ORDINARY.stream().filter(each -> each.policy() == Target.Policy.Local).toList();
     herald.installAnew();
     serve();
-    settle();
+    // An allocator that survives would go on planning, and make the successor the owner.
+    var owner = herald.allocator();
+    workload.announceFrom(owner, targets);
+    workload.awaitStandbys(targets);
 
     var api = cluster.lan().host(HostNames.API);
     api.isolate();
     try {
-      a.powerOff();
-      await().until(() -> !announcers().contains(a));
+      owner.powerOff();
+      await().until(() -> !announcers().contains(owner));
       var successor = herald.awaitAnnouncer(ADDRESS);
       pause(6000);
       try (var connections = OpenConnections.open(cluster.clientHost(), targets, 13)) {
