@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients see of single faults, in a cluster of three nodes with the default settings. */
-class SessionsTest {
+class SingleFaultsTest {
   private static final long SEED = Long.getLong("simulation.seed", 1);
 
   private World world;
