@@ -59,7 +59,7 @@ final class Availability {
     // A failure of the next node needs a proof of its own.
     boolean startsOver = target != null && target != lastTarget && Proof.fails(target);
     lastTarget = target == null ? lastTarget : target;
-    if (startsOver || clients.works() || waitsForProxy()) {
+    if (startsOver || clients.works() || waitsForProxy() || escapesTheCheck()) {
       Arrays.fill(betterSince, world.now);
       return Optional.empty();
     }
@@ -105,6 +105,18 @@ final class Availability {
     }
     ProxyWatch proxy = world.kubernetes.node(lastTarget).proxy;
     return proxy.stopped && world.now - proxy.stoppedAt < Reasons.DEAD_PROXY + NOTICING;
+  }
+
+  /**
+   * Returns whether the node forwards nothing, but runs the API server. Its own kernel then answers
+   * the probes of the forwarding check, which {@code docs/limits.md} lists as a limit.
+   */
+  private boolean escapesTheCheck() {
+    ClusterNode host = world.kubernetes.api.host;
+    return host != null
+        && host.machine == lastTarget
+        && world.reachesClients(lastTarget)
+        && lastTarget.has(Outage.Kind.NOT_FORWARDING);
   }
 
   private boolean couldServe(Machine other) {
