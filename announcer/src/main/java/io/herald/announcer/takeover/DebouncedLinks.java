@@ -1,8 +1,8 @@
 package io.herald.announcer.takeover;
 
+import io.herald.health.liveness.Downtime;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.Link;
-import io.herald.model.nodes.Downtime;
 import io.herald.model.report.IpConnectivity;
 import java.time.Duration;
 import java.util.ArrayList;

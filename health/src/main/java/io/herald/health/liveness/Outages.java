@@ -1,6 +1,5 @@
 package io.herald.health.liveness;
 
-import io.herald.model.nodes.Downtime;
 import io.herald.model.nodes.Outage;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;

@@ -12,8 +12,8 @@ import java.util.Map;
  * @param speakerOnly whether only the node's speaker is down, while the node seems to work
  * @param reportsBefore the speakers' reports when the outage began, by node name. Later reports no
  *     longer show that packets could be passed to the node
- * @param proven whether the outage has lasted long enough, at once or together with the {@link
- *     Downtime} before it, or a health check has failed for long enough
+ * @param proven whether the outage has lasted long enough, at once or together with the outages
+ *     before it, or a health check has failed for long enough
  */
 public record Outage(
     long since, boolean speakerOnly, Map<String, SpeakerReport> reportsBefore, boolean proven) {

@@ -42,6 +42,7 @@ final class PurityRules {
     "io.herald.model.config..",
     "io.herald.model.meta..",
     "io.herald.model.net..",
+    "io.herald.model.sessions..",
     "io.herald.model.snapshot..",
     "io.herald.allocator.allocation..",
     "io.herald.placement..",

@@ -1,5 +1,6 @@
-package io.herald.model.nodes;
+package io.herald.health.liveness;
 
+import io.herald.model.nodes.Outage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,7 +13,7 @@ import java.util.Deque;
 public final class Downtime {
 
   /** The downtime that proves a failure if it accumulates within twice this time. */
-  public static final Duration ACCUMULATED_PROOF = Duration.ofSeconds(30);
+  private static final Duration ACCUMULATED_PROOF = Duration.ofSeconds(30);
 
   private record Period(long from, long until) {}
 
