@@ -8,10 +8,12 @@ import io.herald.actors.nodes.NodeFeed;
 import io.herald.health.forwarding.ClientWatch;
 import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
+import io.herald.health.probe.KernelForwarding;
 import io.herald.health.probe.KubeProxyHealth.Answers;
 import io.herald.health.probe.ServiceClient;
 import io.herald.health.probe.SocketTranslation;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
@@ -28,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
@@ -110,6 +113,11 @@ public final class NodeChecks {
     @Override
     public CompletionStage<Optional<Boolean>> testTranslation(ProbeTarget service) {
       return SocketTranslation.test(service);
+    }
+
+    @Override
+    public Set<IpFamily> familiesWithoutForwarding() {
+      return KernelForwarding.disabledFamilies();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.herald.health.liveness.ForwardingResult;
 import io.herald.health.probe.KubeProxyHealth.Answers;
 import io.herald.health.probe.ServiceClient;
 import io.herald.health.probe.SocketTranslation;
+import io.herald.model.net.IpFamily;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -58,6 +60,11 @@ public final class NodeChecksCore {
     /** Returns the watch over this node's clients, which is the same at every call. */
     default ClientWatch clients() {
       return ClientWatch.NONE;
+    }
+
+    /** Returns the IP families whose forwarding is turned off in this node's kernel. */
+    default Set<IpFamily> familiesWithoutForwarding() {
+      return Set.of();
     }
 
     /** See {@link ServiceClient#anyAccepts}. */
@@ -216,7 +223,7 @@ public final class NodeChecksCore {
     long now = inbox.nanoTime();
     readReplies();
     check.clientsSampled(node.failingPorts());
-    check.watchClients(node.clients(), now);
+    check.watchClients(node.clients(), node.familiesWithoutForwarding(), now);
     tickEvery(check.tick(now));
     listener.podsProbed(check.podProbes());
     listener.problemsFound(check.problems(now));

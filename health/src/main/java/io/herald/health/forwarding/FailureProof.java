@@ -1,6 +1,5 @@
 package io.herald.health.forwarding;
 
-import io.herald.model.plan.Plan;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.sessions.MoveEffects;
@@ -65,21 +64,10 @@ final class FailureProof {
   private boolean cannotConnect;
   private OptionalLong suspectedSince = OptionalLong.empty();
   private OptionalLong confirmedSince = OptionalLong.empty();
-  private UnansweredClients clients;
   private boolean failed;
 
   FailureProof(Duration proof) {
     this.proof = proof;
-    clients = new UnansweredClients(proof);
-  }
-
-  /** Samples the clients while they can decide a suspicion, and otherwise stops the watch. */
-  void watchClients(ClientWatch watch, Plan plan, long now) {
-    if (suspectedSince.isPresent() && !failed && !clients.haveClearedNode()) {
-      clients.record(watch.sample(plan), now);
-    } else {
-      watch.stop();
-    }
   }
 
   /**
@@ -124,13 +112,10 @@ final class FailureProof {
    */
   void update(Topology topology, boolean suspected, boolean linkSilent, long now) {
     recordRings(topology, now);
-    if (suspected != suspectedSince.isPresent()) {
-      clients = new UnansweredClients(proof);
-    }
     suspectedSince = since(suspectedSince, suspected, now);
     cannotConnect &= suspected;
     confirmedSince = since(confirmedSince, suspected && (cannotConnect || linkSilent), now);
-    if (!suspected || failed || clients.proveFailure()) {
+    if (!suspected || failed) {
       failed = suspected;
     } else if (confirmedSince.isPresent()) {
       failed = hasLasted(confirmedSince, proof, now) || isHarmless(topology, earlier(topology));

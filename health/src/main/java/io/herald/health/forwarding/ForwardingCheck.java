@@ -5,9 +5,7 @@ import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
 import io.herald.health.liveness.ForwardingResult;
 import io.herald.model.net.IpFamily;
-import io.herald.model.net.IpRange;
 import io.herald.model.noderules.ClientAnswer;
-import io.herald.model.plan.Plan;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
@@ -21,6 +19,7 @@ import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.state.StateDocument.PodProbe;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +57,7 @@ public final class ForwardingCheck {
   private final ForwardingProber prober;
   private final OwnVerdict verdict;
   private final FailureProof proof;
+  private final UnansweredClients clients;
   private final UnansweredServices unanswered;
   private final SilentServices silent;
   private final CiliumTakeover takeover = new CiliumTakeover();
@@ -103,6 +103,7 @@ public final class ForwardingCheck {
     prober = new ForwardingProber(findings, send, cancel, firstId, now);
     verdict = new OwnVerdict(topology, findings, clientAnswers);
     proof = new FailureProof(proofTime);
+    clients = new UnansweredClients(proofTime);
     unanswered = new UnansweredServices(topology, clientAnswers);
     silent = new SilentServices(topology, clientAnswers);
   }
@@ -155,16 +156,17 @@ public final class ForwardingCheck {
   }
 
   /**
-   * Observes this node's clients while the node is suspected. Call it before each tick. Only the
-   * suspected IP families count, because a kernel can stop forwarding just one.
+   * Observes this node's clients while the node is suspected. Call it before each tick.
+   *
+   * @param disabled the IP families whose forwarding is turned off in the kernel. That is a
+   *     suspicion too, which the probes miss if the node runs an API server. It is no proof,
+   *     because pods on the host's network need no forwarding
    */
-  public void watchClients(ClientWatch watch, long now) {
-    Set<IpFamily> families = verdict.failure().map(NodeFailure::families).orElse(Set.of());
-    Plan plan = topology.plan();
-    List<IpRange> pools =
-        plan.pools().stream().filter(pool -> families.contains(pool.first().family())).toList();
-    proof.watchClients(
-        watch, new Plan(plan.version(), plan.assignments(), pools, plan.probeTargets()), now);
+  public void watchClients(ClientWatch watch, Set<IpFamily> disabled, long now) {
+    Set<IpFamily> suspected = EnumSet.noneOf(IpFamily.class);
+    suspected.addAll(disabled);
+    verdict.failure().ifPresent(failure -> suspected.addAll(failure.families()));
+    clients.observe(watch, topology.plan(), suspected, now);
   }
 
   public void replied(Reply reply) {
@@ -257,10 +259,17 @@ public final class ForwardingCheck {
 
   /**
    * Returns the failure of this speaker's own node, if the other speakers' probes show that it does
-   * not forward traffic, and {@link FailureProof} accepts that.
+   * not forward traffic, and {@link FailureProof} accepts that, or if its clients prove it.
    */
   public Optional<NodeFailure> failure() {
-    return verdict.failure().filter(unused -> proof.hasFailed());
+    Set<IpFamily> families = EnumSet.noneOf(IpFamily.class);
+    families.addAll(clients.proven());
+    if (proof.hasFailed()) {
+      verdict.failure().ifPresent(failure -> families.addAll(failure.families()));
+    }
+    return families.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new NodeFailure(NodeFailure.Check.FORWARDING, families));
   }
 
   /**
@@ -269,7 +278,7 @@ public final class ForwardingCheck {
    */
   public CheckReport report(long now) {
     return new CheckReport(
-        proof.hasFailed() ? CheckReport.Result.BROKEN : verdict.result(now),
+        failure().isPresent() ? CheckReport.Result.BROKEN : verdict.result(now),
         kubeProxy,
         verdict.servedElsewhere(),
         findings.silentPaths(now),
@@ -313,7 +322,7 @@ public final class ForwardingCheck {
               "the Service default/kubernetes has stopped answering through this node, but the node keeps its addresses, because no other node is known to work",
               "check the API server, and kube-proxy and the firewall on this node; if only this node is broken, run kubectl herald drain"));
     }
-    if (proof.isUnconfirmed(now)) {
+    if (proof.isUnconfirmed(now) && failure().isEmpty()) {
       problems.add(
           Problem.warning(
               ProblemCode.NODE_CHECK_UNDECIDED,

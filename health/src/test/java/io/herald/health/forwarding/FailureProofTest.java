@@ -6,7 +6,6 @@ import static io.herald.model.testing.Takeovers.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Plan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -72,66 +71,5 @@ class FailureProofTest {
     }
 
     assertThat(elapsed).isEqualTo(seconds);
-  }
-
-  /**
-   * The node's own connections work, and a move would cut connections. Each letter is the sample of
-   * one second: no clients (.), unanswered (u), served (s) or accepted (a). A space interrupts the
-   * suspicion. The last letter repeats.
-   */
-  @ParameterizedTest(name = "{0}")
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          # case                                       | samples              | seconds
-          the node forwards nothing                    | .u                   | 5
-          a single client repeats its SYN              | .uu.u...u.           | 8
-          the first client comes late                  | ..........u          | 13
-          there are no clients                         | .                    | 600
-          a firewall drops only the probes             | .a                   | 600
-          a policy rejects the clients after that      | .ua.u                | 600
-          established sessions keep working            | .uuuusuuuusuuuus     | 600
-          they end                                     | .uuuusu              | 10
-          a few packets are lost on a quiet node       | ......uu...........u.| 600
-          an accepted client clears one suspicion only | .a .u                | 8
-          short suspicions do not add up               | .uuuu .uuuu .uuuu.   | 600
-          """)
-  void clientsOfSuspectedNode(String name, String samples, int seconds) {
-    FailureProof proof = new FailureProof(Duration.ofSeconds(5));
-    ScriptedWatch watch = new ScriptedWatch();
-    int elapsed = 0;
-    for (; elapsed < NEVER; elapsed++) {
-      long now = Duration.ofSeconds(elapsed).toNanos();
-      watch.letter = samples.charAt(Math.min(elapsed, samples.length() - 1));
-      proof.update(topology(false), watch.letter != ' ', false, now);
-      proof.watchClients(watch, Plan.EMPTY, now);
-      proof.update(topology(false), watch.letter != ' ', false, now);
-      if (proof.hasFailed()) {
-        break;
-      }
-    }
-    assertThat(elapsed).isEqualTo(seconds);
-
-    proof.watchClients(watch, Plan.EMPTY, Duration.ofSeconds(elapsed).toNanos());
-    assertThat(watch.running)
-        .as("the watch runs only while it can decide")
-        .isEqualTo(seconds == NEVER && !samples.contains("a"));
-  }
-
-  private static final class ScriptedWatch implements ClientWatch {
-    char letter;
-    boolean running;
-
-    @Override
-    public Sample sample(Plan plan) {
-      running = true;
-      return Sample.values()[".usa".indexOf(letter)];
-    }
-
-    @Override
-    public void stop() {
-      running = false;
-    }
   }
 }

@@ -185,6 +185,28 @@ class SessionsIT extends TrafficFixture {
     }
   }
 
+  /** The probes show nothing then, as on a node that runs an API server. */
+  @Test
+  @Order(4)
+  @Tag("timed")
+  void withoutRules_forwardingIsTurnedOff_whileNoProbeIsAnswered_theAddressMoves() {
+    start(false);
+    var web = service("web", ALL_PODS + WEB);
+    try (var pages = request(web)) {
+      var repair = Fault.FIREWALL.inject(cluster, cluster.nodes());
+      try {
+        assertMoves(
+            "without rules and probes, ip_forward=0",
+            web,
+            () -> a.namespace().sysctl("ipv4/ip_forward", "0"),
+            () -> a.namespace().sysctl("ipv4/ip_forward", "1"));
+      } finally {
+        repair.run();
+      }
+      assertThat(pages.stop().answered()).isPositive();
+    }
+  }
+
   @Test
   @Order(4)
   void withoutRules_firewallDropsTheProbes_whileNoClientGetsAnAnswer_nothingMoves() {
@@ -266,11 +288,13 @@ class SessionsIT extends TrafficFixture {
   private void assertMovesWhenForwardingStops(String where, String address) {
     var chain =
         "table inet test { chain test { type filter hook forward priority 0; policy drop; }; }\n";
+    awaitForwardingCheck();
     assertMoves(
         where + ", ip_forward=0",
         address,
         () -> a.namespace().sysctl("ipv4/ip_forward", "0"),
         () -> a.namespace().sysctl("ipv4/ip_forward", "1"));
+    awaitForwardingCheck();
     assertMoves(
         where + ", a forward chain drops",
         address,
@@ -280,7 +304,6 @@ class SessionsIT extends TrafficFixture {
   }
 
   private void assertMoves(String what, String address, Runnable fault, Runnable repair) {
-    awaitForwardingCheck();
     announceFrom(a, address);
     long begun = System.nanoTime();
     fault.run();
