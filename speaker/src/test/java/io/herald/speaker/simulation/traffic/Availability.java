@@ -22,6 +22,9 @@ final class Availability {
   /** The longest failure at once: the proof, and as long again to notice it and to act. */
   private static final long AT_ONCE = 2 * Proof.AT_ONCE;
 
+  /** The longest failure while nothing is broken: a kubelet may notice a pod's end that late. */
+  private static final long WITHOUT_FAULTS = 1000 * MS;
+
   /** The longest total of one node's failures in a minute: about 30 s, and the time to act. */
   private static final long ACCUMULATED = 40_000 * MS;
 
@@ -42,6 +45,7 @@ final class Availability {
 
   private @Nullable Machine lastTarget;
   private long checkedAt;
+  private long brokenAt;
 
   Availability(World world, PortClients clients) {
     this.world = world;
@@ -63,12 +67,16 @@ final class Availability {
       Arrays.fill(betterSince, world.now);
       return Optional.empty();
     }
+    brokenAt = isAnythingBroken() ? world.now : brokenAt;
     boolean avoidable = false;
     for (Machine other : world.machines) {
       if (!couldServe(other)) {
         betterSince[other.index] = world.now;
       } else if (world.now - betterSince[other.index] > AT_ONCE + world.kubernetes.reactionTime()) {
         return violation("for %d ms at once, while the node port of %s works", other);
+      } else if (world.now - Math.max(betterSince[other.index], brokenAt)
+          > WITHOUT_FAULTS + world.kubernetes.reactionTime()) {
+        return violation("for %d ms without any fault, while the node port of %s works", other);
       } else {
         avoidable = true;
       }
@@ -117,6 +125,15 @@ final class Availability {
         && host.machine == lastTarget
         && world.reachesClients(lastTarget)
         && lastTarget.has(Outage.Kind.NOT_FORWARDING);
+  }
+
+  private boolean isAnythingBroken() {
+    for (ClusterNode node : world.kubernetes.nodes) {
+      if (node.registered && (!isSettled(node.machine) || !node.proxy.isHealthy())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean couldServe(Machine other) {
