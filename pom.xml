@@ -828,7 +828,6 @@
               <forkCount>2</forkCount>
               <systemPropertyVariables>
                 <simulation.seeds>3</simulation.seeds>
-                <simulation.weeks>200</simulation.weeks>
               </systemPropertyVariables>
             </configuration>
           </plugin>
@@ -871,7 +870,6 @@
             <configuration>
               <systemPropertyVariables>
                 <simulation.seeds>3</simulation.seeds>
-                <simulation.weeks>100</simulation.weeks>
                 <convergence.seeds>30</convergence.seeds>
                 <herald.tries.percent>25</herald.tries.percent>
               </systemPropertyVariables>

@@ -19,6 +19,8 @@ final class Faults {
     /** All nodes are silent at once, as when their switch restarts. */
     SWITCH_RESTART,
     POWER_LOSS,
+    /** All nodes lose power, and boot at different times. */
+    COLD_START,
     /** A node dies together with the API server, and then a node that announces is silent. */
     POWER_LOSS_WITHOUT_API,
     /** The speaker hands its addresses over, and the node reboots. */
@@ -66,6 +68,7 @@ final class Faults {
       case MOSTLY_SILENT -> silences(victim, 12 + world.random.nextInt(4), 4000 * MS, 500 * MS);
       case LONG_SILENCE -> silence(victim, millis(4000, 25_000));
       case SWITCH_RESTART -> restartSwitch(millis(300, 10_000));
+      case COLD_START -> world.machines.forEach(machine -> powerOff(machine, millis(1000, 20_000)));
       case POWER_LOSS -> powerOff(victim, millis(1000, 30_000));
       case POWER_LOSS_WITHOUT_API -> powerOffWithApi(victim);
       case REBOOT -> reboot(victim);

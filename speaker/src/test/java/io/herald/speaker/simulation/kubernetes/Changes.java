@@ -47,7 +47,9 @@ public final class Changes {
     UPDATE_SPEAKERS,
     SLOW_PROXY,
     DEAD_PROXY,
-    /** A kubelet hangs, so that its Node may become not Ready while it forwards. */
+    /** A kubelet hangs, while its node goes on forwarding. */
+    HUNG_KUBELET,
+    /** A Node is not Ready, because its kubelet has not renewed its Lease for a while. */
     NOT_READY,
     API_OUTAGE,
     REFUSED_WRITES
@@ -137,7 +139,8 @@ public final class Changes {
       case UPDATE_SPEAKERS -> updateSpeakers();
       case SLOW_PROXY -> forAWhile(cluster.millis(1000, 50_000), node.proxy::setStopped);
       case DEAD_PROXY -> forAWhile(cluster.millis(70_000, 120_000), node.proxy::setStopped);
-      case NOT_READY -> forAWhile(cluster.millis(30_000, 90_000), on -> hangKubelet(node, on));
+      case NOT_READY -> forAWhile(cluster.millis(5000, 60_000), node::setLeaseExpired);
+      case HUNG_KUBELET -> forAWhile(cluster.millis(30_000, 90_000), on -> hangKubelet(node, on));
       case API_OUTAGE -> forAWhile(cluster.millis(1000, 60_000), this::stopApi);
       case REFUSED_WRITES -> forAWhile(cluster.millis(1000, 60_000), this::refuseWrites);
     }

@@ -39,6 +39,7 @@ public final class ClusterNode {
   long bootedAt = Long.MIN_VALUE / 2;
   private final Kubernetes cluster;
   private long lastSeen;
+  private boolean leaseExpired;
 
   ClusterNode(Kubernetes cluster, Machine machine) {
     this.cluster = cluster;
@@ -104,9 +105,9 @@ public final class ClusterNode {
     long silence = cluster.world.now - lastSeen;
     if (!cluster.api.isUp()) {
       lastSeen = cluster.world.now;
-    } else if (reachesApi() && !kubeletHangs) {
+    } else if (reachesApi() && !kubeletHangs && !leaseExpired) {
       reportStatus();
-    } else if (silence > GRACE_PERIOD && !readyUnknown) {
+    } else if ((silence > GRACE_PERIOD || leaseExpired) && !readyUnknown) {
       cluster.world.note(name, "is not Ready");
       readyUnknown = true;
       publish();
@@ -114,6 +115,10 @@ public final class ClusterNode {
     } else if (silence > GRACE_PERIOD + EVICTION) {
       evictPods();
     }
+  }
+
+  void setLeaseExpired(boolean expired) {
+    leaseExpired = expired;
   }
 
   /** Records a request of the kubelet. */
