@@ -9,8 +9,9 @@ enum AllocatorState {
   STARTING,
 
   /**
-   * The API server does not answer. The actor leaves its last decisions as they are, because its
-   * snapshot may be stale, and a speaker that reaches the server may be planning.
+   * The API server does not answer, or the watch is behind another allocator's plan. The actor
+   * leaves its last decisions as they are, because its snapshot may be stale, and another speaker
+   * may be planning.
    */
   CUT_OFF,
 

@@ -87,6 +87,10 @@ final class PassRunner {
     if (planner.isPresent() && !plan.version().isAfter(planner.get().plan().version())) {
       return;
     }
+    if (planner.isPresent()) {
+      // An older snapshot would undo the other allocator's moves, and cut the new connections.
+      watch.catchUp();
+    }
     if (plan.version().term() < PlanVersion.LAST_TERM) {
       // Raise the Lease's term number above the one in the plan's version, so that the plans of the
       // Lease's holder count as newer than any plan that was made without the Lease.
@@ -168,7 +172,7 @@ final class PassRunner {
     if (!hasReadClusterAndPlan() || !inputs.isConfigured()) {
       return AllocatorState.STARTING;
     }
-    if (!inputs.isApiReachable()) {
+    if (!inputs.isApiReachable() || watch.isBehind()) {
       return AllocatorState.CUT_OFF;
     }
     return holdsLease ? AllocatorState.ALLOCATING : AllocatorState.PLANNING;

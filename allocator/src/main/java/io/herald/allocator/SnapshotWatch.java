@@ -33,6 +33,7 @@ final class SnapshotWatch {
   private Source source;
   private KubernetesApi.Watch watch;
   private boolean readWithLease;
+  private boolean behind;
 
   SnapshotWatch(
       KubernetesApi api, Consumer<AllocatorCommand> allocator, ConfigurationMemory memory) {
@@ -48,10 +49,28 @@ final class SnapshotWatch {
    */
   void restartIfAcquired() {
     if (!source.afterAcquisition && api.lease().term() > 0) {
-      watch.stop();
-      source = new Source(allocator, true, source.memory);
-      watch = api.watch(source);
+      restart();
     }
+  }
+
+  /**
+   * Lists all objects again, because another allocator may have planned from newer ones than this
+   * watch has delivered. That is the case after this process was paused.
+   */
+  void catchUp() {
+    behind = true;
+    restart();
+  }
+
+  /** Returns whether the snapshot that {@link #catchUp} has asked for is still missing. */
+  boolean isBehind() {
+    return behind;
+  }
+
+  private void restart() {
+    watch.stop();
+    source = new Source(allocator, api.lease().term() > 0, source.memory);
+    watch = api.watch(source);
   }
 
   /**
@@ -63,6 +82,7 @@ final class SnapshotWatch {
       return Optional.empty();
     }
     readWithLease = source.afterAcquisition;
+    behind = false;
     return Optional.ofNullable(source.latest.getAndSet(null));
   }
 

@@ -100,7 +100,9 @@ class AllocatorReplacementTest {
   @Test
   void holdersSpeakerHangs_anotherPlansWithoutTheLease_untilItIsBack() {
     FakeApiServer.Connection paused = server.opened.get(0);
-    paused.setReachable(false);
+    paused.blockage = blockage;
+    server.touch("web");
+    await().until(() -> paused.hasBlocked);
 
     heartbeatsOfFirst(NodeStatus.SPEAKER_DOWN, HeartbeatStatus.NO_PROCESS);
     server.delete("web");
@@ -112,7 +114,7 @@ class AllocatorReplacementTest {
 
     await().until(() -> server.opened.get(1).isClosed());
     assertThat(server.ingress("mail")).as("only the Lease's holder allocates").isEmpty();
-    paused.setReachable(true);
+    blockage.countDown();
     await().until(() -> second.plan().assignments().size() == 1);
     assertThat(server.holder()).isSameAs(paused);
     await().until(() -> server.opened.stream().allMatch(any -> any == paused || any.isClosed()));

@@ -174,7 +174,7 @@ public final class KubernetesLease implements AllocatorLease {
   }
 
   /**
-   * Returns where the previous allocator's configuration came from, custom resources or the
+   * Returns where the configuration of the latest watch came from, custom resources or the
    * ConfigMap, as recorded in an annotation of the Lease. Returns an empty string if that is not
    * known.
    */
@@ -254,6 +254,8 @@ public final class KubernetesLease implements AllocatorLease {
   private void moveTo(LeaseState before, LeaseState next) {
     if (next instanceof Candidate candidate && candidate.observed().view().seen() != null) {
       previousConfigurationSource = candidate.observed().view().seen().configurationSource();
+    } else if (next instanceof Holding held) {
+      previousConfigurationSource = held.record().configurationSource();
     }
     if (!state.compareAndSet(before, next)) {
       return;

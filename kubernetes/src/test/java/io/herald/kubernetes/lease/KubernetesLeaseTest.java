@@ -299,6 +299,7 @@ class KubernetesLeaseTest {
     first.setConfigurationSource("a word");
     first.raiseTermAbove(1);
     await().until(() -> first.term() == 2);
+    assertThat(first.previousConfigurationSource()).as("for a restarted watch").isEqualTo("a word");
     first.close();
     KubernetesLease second = idleLease("node-b");
     contend(second);
