@@ -212,7 +212,12 @@ final class PodMarker {
     marks.reboot = marks.state == State.RELEASE_PENDING ? Reboot.POSSIBLE : revert.reboot();
     switch (marks.state) {
       case UNMARKED -> nodes.remove(revert.node()).endWithdrawal(Optional.empty());
-      case MARKING -> marks.state = State.RELEASE_PENDING;
+      case MARKING -> {
+        // The requests may have waited for an API server on the node itself. A mark that arrived
+        // now would end the sessions of a working pod.
+        marks.withdrawal.ifPresent(PodWithdrawal.Session::cancel);
+        marks.state = State.RELEASE_PENDING;
+      }
       case MARKED -> release(revert.node(), marks);
       case RELEASE_PENDING, RELEASING -> {}
     }

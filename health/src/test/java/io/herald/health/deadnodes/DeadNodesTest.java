@@ -86,6 +86,7 @@ class DeadNodesTest {
 
   /** Records the calls that it receives. */
   private static final class Kubernetes implements PodWithdrawal, PodWithdrawal.Session {
+    volatile boolean cancelled;
     final List<Set<String>> withdrawn = Collections.synchronizedList(new ArrayList<>());
     final List<Event> events = Collections.synchronizedList(new ArrayList<>());
     volatile Supplier<Outcome> outcome = () -> ONE_POD;
@@ -107,6 +108,11 @@ class DeadNodesTest {
         Collection<ObjectRef> before) {
       withdrawn.add(silent);
       return pending.orElseGet(() -> CompletableFuture.completedFuture(outcome.get()));
+    }
+
+    @Override
+    public void cancel() {
+      cancelled = true;
     }
 
     @Override
@@ -419,7 +425,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void nodeIsBackWhilePodsAreMarked_marksAreRevertedAfterwards() {
+  void nodeIsBackWhilePodsAreMarked_markingIsCancelledAndReverted() {
     CompletableFuture<Outcome> written = new CompletableFuture<>();
     kubernetes.pending = Optional.of(written);
     start("self", "dead");
@@ -427,6 +433,7 @@ class DeadNodesTest {
     await().until(() -> !kubernetes.withdrawn.isEmpty());
 
     heartbeat(HeartbeatStatus.HEARD);
+    await().until(() -> kubernetes.cancelled);
     written.complete(ONE_POD);
 
     await().until(() -> !kubernetes.released.isEmpty());

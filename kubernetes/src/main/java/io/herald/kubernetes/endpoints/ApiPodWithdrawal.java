@@ -94,6 +94,11 @@ public final class ApiPodWithdrawal implements PodWithdrawal {
     }
 
     @Override
+    public void cancel() {
+      endpoints.thenAccept(DeadEndpoints::cancel);
+    }
+
+    @Override
     public void end(Optional<Event> event) {
       endpoints.thenAcceptAsync(
           open -> {

@@ -48,6 +48,7 @@ public final class DeadEndpoints implements AutoCloseable {
 
   private final UrgentRequests requests = new UrgentRequests();
   private final DeadNodeLease lease;
+  private volatile boolean cancelled;
 
   private DeadEndpoints(ApiConnection connection, KubernetesSettings settings, String node) {
     this.connection = connection;
@@ -113,6 +114,11 @@ public final class DeadEndpoints implements AutoCloseable {
           failures.stream().map(Failure::message).findFirst().orElse(""),
           failures.stream().anyMatch(Failure::retryable));
     }
+  }
+
+  /** Sends no further patches. Any thread may call this method. */
+  public void cancel() {
+    cancelled = true;
   }
 
   public Survey survey() throws IOException {
@@ -225,6 +231,9 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   private Write write(ObjectRef pod, Function<ObjectRef, JsonObject> patch) {
+    if (cancelled) {
+      return new Write(pod, false, Optional.empty());
+    }
     try {
       send(pod, Map.of(), patch.apply(pod));
       return new Write(pod, true, Optional.empty());

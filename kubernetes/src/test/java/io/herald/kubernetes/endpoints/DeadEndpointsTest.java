@@ -120,6 +120,17 @@ class DeadEndpointsTest {
   }
 
   @Test
+  void withdraw_cancelledAfterTheSurvey_marksNothing() throws Exception {
+    answer(request -> OK);
+    DeadEndpoints.Survey survey = endpoints.survey();
+
+    endpoints.cancel();
+
+    assertThat(survey.withdraw(SILENT, Set.of(), List.of()).withdrawn()).isEmpty();
+    assertThat(writes()).isEmpty();
+  }
+
+  @Test
   void withdraw_policyMissing_writesNothing() throws Exception {
     server.interceptor = request -> request.method().equals("PATCH") ? OK : null;
     Outcome outcome = endpoints.survey().withdraw(SILENT, Set.of(), List.of());

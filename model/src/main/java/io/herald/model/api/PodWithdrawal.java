@@ -45,6 +45,12 @@ public interface PodWithdrawal {
         Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before);
 
     /**
+     * Marks no further pods, because the node has returned. {@link #withdraw} may still be waiting
+     * for the API server, and completes with the pods that it has marked.
+     */
+    void cancel();
+
+    /**
      * Publishes the Kubernetes event, if there is one, and then closes this session's connection to
      * the API server.
      */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.net.IpAddress;
 import io.herald.speaker.simulation.Machine;
 import io.herald.speaker.simulation.World;
+import io.herald.speaker.simulation.traffic.Clients;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,34 @@ class SimulatedAllocationTest {
     kubernetes.nodes.get(2).cordon(true);
     kubernetes.nodes.get(0).evictPods();
     world.run(2000 * MS);
+
+    assertThat(world.machines)
+        .filteredOn(machine -> machine.answers(service.address))
+        .containsExactly(world.machines.get(1));
+  }
+
+  @Test
+  void ownerIsCutOffWithTheApiServer_returns_itsPodsAreNotMarkedAfterwards() {
+    ClusterNode first = kubernetes.nodes.get(0);
+    kubernetes.api.host = first;
+    Deployment app = kubernetes.deploy(List.of(first));
+    LoadBalancer service =
+        kubernetes.expose(app, List.of(LoadBalancer.HTTP), it -> it.local = true);
+    world.run(10_000 * MS);
+
+    app.addReadyPod(kubernetes.nodes.get(1));
+
+    world.run(2000 * MS);
+    Clients clients = world.traffic.startClients();
+
+    first.machine.silent(true);
+    world.run(20_000 * MS);
+
+    first.machine.silent(false);
+    world.run(20_000 * MS);
+    clients.finish();
+
+    assertThat(clients.tally.marks).isZero();
 
     assertThat(world.machines)
         .filteredOn(machine -> machine.answers(service.address))

@@ -48,11 +48,24 @@ final class SimulatedPodWithdrawal implements PodWithdrawal {
   public Session open(String node) {
     CompletableFuture<EndpointSurvey> survey = request(() -> survey(node));
     return new Session() {
+      private boolean cancelled;
+
+      @Override
+      public void cancel() {
+        cancelled = true;
+      }
+
       @Override
       public CompletionStage<Outcome> withdraw(
           Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before) {
         return survey
-            .thenCompose(found -> request(() -> mark(node, found, silent, announced, before)))
+            .thenCompose(
+                found ->
+                    request(
+                        () ->
+                            cancelled
+                                ? new Outcome(List.of(), 0, "", false)
+                                : mark(node, found, silent, announced, before)))
             .exceptionally(failure -> new Outcome(List.of(), 0, NO_ANSWER, true));
       }
 
