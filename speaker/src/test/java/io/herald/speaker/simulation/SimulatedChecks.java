@@ -6,6 +6,7 @@ import io.herald.health.forwarding.ClientWatch;
 import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.forwarding.ProxyAnswer;
 import io.herald.health.probe.KubeProxyHealth.Answers;
+import io.herald.model.net.IpFamily;
 import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.Problem;
@@ -17,6 +18,7 @@ import io.herald.speaker.simulation.traffic.SimulatedNodeRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -98,6 +100,11 @@ final class SimulatedChecks implements NodeChecksCore.OwnNode, ProbeWire, NodeCh
   @Override
   public List<ProbeTarget> failingPorts() {
     return world.traffic.rules(machine).map(SimulatedNodeRules::failingPorts).orElse(List.of());
+  }
+
+  @Override
+  public Set<IpFamily> familiesWithoutForwarding() {
+    return kernel().familiesWithoutForwarding();
   }
 
   @Override

@@ -116,15 +116,15 @@ final class Availability {
   }
 
   /**
-   * Returns whether the node forwards nothing, but runs the API server. Its own kernel then answers
-   * the probes of the forwarding check, which {@code docs/limits.md} lists as a limit.
+   * Returns whether a forward chain drops the packets on the node of the API server. Its own kernel
+   * then answers the probes of the forwarding check, which {@code docs/limits.md} lists as a limit.
    */
   private boolean escapesTheCheck() {
     ClusterNode host = world.kubernetes.api.host;
     return host != null
         && host.machine == lastTarget
         && world.reachesClients(lastTarget)
-        && lastTarget.has(Outage.Kind.NOT_FORWARDING);
+        && world.traffic.kernel(lastTarget).dropsInForwardChain();
   }
 
   private boolean isAnythingBroken() {

@@ -5,6 +5,7 @@ import io.herald.health.forwarding.ClientWatch;
 import io.herald.health.forwarding.ProbeWire;
 import io.herald.model.net.Flow;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.net.TcpConnection;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.speaker.simulation.Machine;
@@ -17,6 +18,7 @@ import io.herald.speaker.simulation.kubernetes.LoadBalancer;
 import io.herald.speaker.simulation.kubernetes.Pod;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,11 @@ public final class Kernel {
   final KubeProxy proxy;
   final RingRules ring;
   final SimulatedPodKernel podRules;
+
+  /**
+   * Whether a node that forwards nothing has a forward chain that drops, or forwarding turned off.
+   */
+  private boolean chainDrops;
 
   private final Traffic traffic;
   private final World world;
@@ -56,6 +63,21 @@ public final class Kernel {
     ring.clear();
     podRules.clear();
     clientWatch.stop();
+  }
+
+  /** Chooses the cause of a new fault of the kind {@code NOT_FORWARDING}. */
+  void stopForwarding() {
+    chainDrops = world.random.nextBoolean();
+    world.note(machine.name, chainDrops ? "drops in its forward chain" : "has ip_forward=0");
+  }
+
+  /** Returns the IP families whose forwarding is turned off. */
+  public Set<IpFamily> familiesWithoutForwarding() {
+    return forwards() || chainDrops ? Set.of() : Set.of(IpFamily.IPV4);
+  }
+
+  boolean dropsInForwardChain() {
+    return !forwards() && chainDrops;
   }
 
   /** Returns the speaker's view of the clients that arrive at this machine. */

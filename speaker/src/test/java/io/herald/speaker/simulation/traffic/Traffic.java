@@ -7,6 +7,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.speaker.simulation.Machine;
 import io.herald.speaker.simulation.Observer;
+import io.herald.speaker.simulation.Outage;
 import io.herald.speaker.simulation.Speaker;
 import io.herald.speaker.simulation.Violation;
 import io.herald.speaker.simulation.World;
@@ -84,6 +85,13 @@ public final class Traffic implements Observer {
   @Override
   public void poweredOff(Machine machine) {
     kernel(machine).lostPower();
+  }
+
+  @Override
+  public void faultChanged(Machine machine, Outage.Kind kind) {
+    if (kind == Outage.Kind.NOT_FORWARDING && machine.has(kind)) {
+      kernel(machine).stopForwarding();
+    }
   }
 
   @Override
