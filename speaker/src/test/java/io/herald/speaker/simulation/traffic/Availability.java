@@ -44,6 +44,8 @@ final class Availability {
   private final long[] betterSince;
 
   private @Nullable Machine lastTarget;
+  private boolean targetFailed;
+  private long joinedAt = Long.MIN_VALUE / 2;
   private long checkedAt;
   private long brokenAt;
 
@@ -60,10 +62,17 @@ final class Availability {
     long elapsed = world.now - checkedAt;
     checkedAt = world.now;
     Machine target = clients.target();
-    // A failure of the next node needs a proof of its own.
-    boolean startsOver = target != null && target != lastTarget && Proof.fails(target);
+    // A failure of the next node needs a proof of its own, and so does the next failure of this
+    // one.
+    boolean fails = target == null ? targetFailed : Proof.fails(target);
+    boolean startsOver = target != null && (target == lastTarget ? targetFailed && !fails : fails);
     lastTarget = target == null ? lastTarget : target;
-    if (startsOver || clients.works() || waitsForProxy() || escapesTheCheck()) {
+    targetFailed = fails;
+    if (startsOver
+        || clients.works()
+        || waitsForProxy()
+        || escapesTheCheck()
+        || waitsForNewSpeaker()) {
       Arrays.fill(betterSince, world.now);
       return Optional.empty();
     }
@@ -125,6 +134,21 @@ final class Availability {
         && host.machine == lastTarget
         && world.reachesClients(lastTarget)
         && world.traffic.kernel(lastTarget).dropsInForwardChain();
+  }
+
+  /**
+   * Returns whether a speaker has joined during the node's silence. It may be the first standby,
+   * and learns of a silence that it has not seen begin only from Akka's failure detector.
+   */
+  private boolean waitsForNewSpeaker() {
+    if (lastTarget == null || lastTarget.isOnline()) {
+      return false;
+    }
+    for (Machine machine : world.machines) {
+      joinedAt =
+          machine != lastTarget && machine.running && !machine.isMember() ? world.now : joinedAt;
+    }
+    return world.now - joinedAt < Proof.AT_ONCE;
   }
 
   private boolean isAnythingBroken() {

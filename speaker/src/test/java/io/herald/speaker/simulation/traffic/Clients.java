@@ -2,6 +2,7 @@ package io.herald.speaker.simulation.traffic;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
+import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.speaker.simulation.ArpCache;
 import io.herald.speaker.simulation.Violation;
@@ -66,11 +67,22 @@ public final class Clients {
     }
     world.after(load.interval(), this::step);
     reasons.look();
+    List<IpAddress> used = new ArrayList<>();
+    for (PortClients clients : ports) {
+      used.add(clients.address);
+      if (clients.unknownUntil > world.now && !reasons.canLearn()) {
+        clients.unknownUntil = world.now + load.interval() + reasons.delay();
+      }
+    }
     ports.removeIf(clients -> !clients.isOffered());
     for (LoadBalancer service : world.kubernetes.services) {
       for (ServicePort port : service.ports) {
         if (service.address != null && !hasClients(service, port)) {
-          ports.add(new PortClients(this, service, port));
+          PortClients clients = new PortClients(this, service, port);
+          if (used.contains(service.address)) {
+            clients.unknownUntil = world.now + reasons.delay();
+          }
+          ports.add(clients);
         }
       }
     }

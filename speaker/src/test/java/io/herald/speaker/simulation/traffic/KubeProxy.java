@@ -103,8 +103,9 @@ final class KubeProxy {
     }
   }
 
-  boolean remembers(LoadBalancer service, ServicePort port, IpAddress client) {
-    return affinity.containsKey(new Client(service, port, client));
+  /** Returns the pod to which a client is tied, if any. */
+  @Nullable IpAddress podOf(LoadBalancer service, ServicePort port, IpAddress client) {
+    return affinity.get(new Client(service, port, client));
   }
 
   /** Returns whether kube-proxy has written its rules since the node booted. */

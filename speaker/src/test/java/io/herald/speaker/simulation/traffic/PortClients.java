@@ -27,12 +27,17 @@ final class PortClients {
   final ServicePort port;
   final IpAddress address;
   final int protocol;
-  final long addedAt;
+
+  /** Until when the speakers cannot know of a port that was added to an address in use. */
+  long unknownUntil = Long.MIN_VALUE;
 
   private final Clients all;
   private final World world;
   private final List<Session> sessions = new ArrayList<>();
   private final Availability availability;
+
+  /** For each node, the last of its boots in which it has announced the address. */
+  private final int[] announcedInBoot;
 
   PortClients(Clients all, LoadBalancer service, ServicePort port) {
     this.all = all;
@@ -41,7 +46,7 @@ final class PortClients {
     world = all.world;
     address = service.address;
     protocol = Packet.protocolOf(port);
-    addedAt = world.now;
+    announcedInBoot = world.machines.stream().mapToInt(machine -> machine.boots).toArray();
     availability = new Availability(world, this);
   }
 
@@ -52,6 +57,10 @@ final class PortClients {
 
   /** Sends one new request, and the packets of the sessions that are due. */
   void step() {
+    Machine target = target();
+    if (target != null && target.answers(address)) {
+      announcedInBoot[target.index] = target.boots;
+    }
     TcpConnection tuple = newTuple(newClient());
     Reply reply = request(tuple);
     all.tally.recordRequest(reply.isAnswer());
@@ -67,6 +76,14 @@ final class PortClients {
         }
       }
     }
+  }
+
+  /**
+   * Returns whether a node has rebooted, and has not announced the address since. Its clients have
+   * only kept its MAC address from before, and no speaker knows of them.
+   */
+  boolean isStray(Machine node) {
+    return node.boots != announcedInBoot[node.index];
   }
 
   private boolean ends(Session session) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a session may end although its twin lives, and whether a pod may be marked. The
  * reasons are those of the table in {@code health/DESIGN.md}: a proven failure, what the API says,
- * and the operator's request.
+ * and the operator's request. Herald also cannot protect a session of which it cannot know.
  */
 final class Reasons {
   /** How long Herald may take to act on a reason, apart from the delays of Kubernetes. */
@@ -131,10 +131,24 @@ final class Reasons {
   boolean allowEnding(Session session) {
     long since = session.answeredAt - delay();
     long podProof = session.kind.isConnection() ? Proof.DEAD_NODE : Proof.AT_ONCE;
-    return hasFailed(session.socket.pod().node.machine, podProof, since)
+    return session.answeredAt < session.clients.unknownUntil
+        || session.clients.isStray(session.node)
+        || hasFailed(session.socket.pod().node.machine, podProof, since)
         || mayLeave(session.node, session, since)
         || mayLeave(session.announcer, session, since)
         || mayArrive(session.clients.target(), session, since);
+  }
+
+  /** Returns whether an allocator can learn of a changed Service and tell all speakers. */
+  boolean canLearn() {
+    return world.kubernetes.api.isUp()
+        && world.kubernetes.nodes.stream()
+            .allMatch(
+                node ->
+                    !node.registered
+                        || (node.machine.awake()
+                            && node.machine.isMember()
+                            && !Proof.fails(node.machine)));
   }
 
   /** A reason that one Service gives applies to all Services that share its address. */

@@ -83,7 +83,12 @@ public final class Session {
     closeTwin();
     Kernel kernel = world.traffic.kernel(node);
     if (kind == Kind.AFFINITY) {
-      kernel.proxy.remember(clients.service, clients.port, twinAddress, socket.pod().address);
+      // A client that a detour has taken from kube-proxy's choice has no twin, because at the node
+      // port it would be tied to the skipped pod.
+      IpAddress chosen = kernel.proxy.podOf(clients.service, clients.port, tuple.source());
+      if (socket.pod().address.equals(chosen)) {
+        kernel.proxy.remember(clients.service, clients.port, twinAddress, chosen);
+      }
     } else {
       var atNodePort =
           new TcpConnection(twinAddress, 0, IpAddress.parse(node.host()), clients.port.port());
@@ -102,11 +107,8 @@ public final class Session {
   boolean hasTwinEnded() {
     return !socket.isOpen()
         || (twinEntry == null
-            ? !world
-                .traffic
-                .kernel(node)
-                .proxy
-                .remembers(clients.service, clients.port, twinAddress)
+            ? world.traffic.kernel(node).proxy.podOf(clients.service, clients.port, twinAddress)
+                == null
             : !twinEntry.exists());
   }
 
