@@ -219,6 +219,9 @@ final class Ownership {
     if (absent.isPresent()) {
       String stays = "stays on " + absent.get() + ", whose speaker is unreachable";
       return new PlacedAddress(address, owner, held, epoch, stays, before);
+    } else if (speakers.awaitsMissingStandby(address)) {
+      String stays = "stays where it is, because an unreachable standby may have taken it over";
+      return new PlacedAddress(address, owner, true, epoch, stays, before);
     }
     String reason = choice.map(this::report).orElse("nobody");
     String remark = address.reason().message().isEmpty() ? "" : ": " + address.reason().message();

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
  * An address whose owner has been chosen, but whose standbys have not.
  *
  * @param owner the chosen node; empty if no node may announce the address
- * @param held whether the plan leaves the address on its previous owner, whose speaker is absent,
- *     although that node is not ranked. {@code owner} is then the node that would take over
+ * @param held whether the plan leaves the address on its previous owner because of an absent
+ *     speaker, although that node is not eligible. {@code owner} is then the node that would take
+ *     over, if any
  * @param reason the explanation for operators of why this node is the owner, or why there is none
  * @param previous the address's assignment in the previous plan
  */

@@ -123,6 +123,26 @@ final class Speakers {
         .isPresent();
   }
 
+  /**
+   * Returns whether an address that no node may announce stays on its live owner, because a missing
+   * standby may have taken it over. Withdrawing the address and announcing it again would raise its
+   * epoch, which would undo that takeover when the partition heals. The address does not stay
+   * against the operator's wish, or if it might go to a node with stand-ins instead.
+   */
+  boolean awaitsMissingStandby(EvaluatedAddress address) {
+    Assignment before = input.previous().assignment(address.address()).orElse(null);
+    if (before == null || !address.eligibleNodes().isEmpty()) {
+      return false;
+    }
+    Speaker owner = holder(before).filter(before::isOwnedBy).map(reported::get).orElse(null);
+    return owner != null
+        && owner.availability() == EligibleNode.Availability.AVAILABLE
+        && before.candidates().stream().anyMatch(node -> presence(node.node()) == Presence.MISSING)
+        && !presences.containsValue(Presence.REPLACED)
+        && !remainingServices(before).isEmpty()
+        && address.users().stream().anyMatch(user -> user.requirements().covers(owner.node()));
+  }
+
   boolean passesChecks(String node, IpAddress address) {
     return !health.fails(node, address.family());
   }

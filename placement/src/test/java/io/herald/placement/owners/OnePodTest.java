@@ -248,7 +248,7 @@ class OnePodTest {
     create("no-rules");
     play("0:a1:a");
     site.dies("a").claim(VIP, "c", 2).missing.add("a");
-    play("1:a1?:c 30:a2:c 35:a2!:c 36::nobody");
+    play("1:a1?:c 30:a2:c 35:a2!:c 36::c");
 
     site.claims.clear();
     site.boots("a", 2).missing.clear();

@@ -49,7 +49,7 @@ class PresenceTest {
           only the owner may announce it           | a      | a       | a            |       | a     | 4
           its pods are not heard of either         | a b    |         | a            |       | a     | 4
           the pods are elsewhere by now            | a      | b       | a            |       | a b   | 4
-          only a standby out of sight could        | a b    | b       | b            |       |       | 4
+          only a standby out of sight could        | a b    | b       | b            |       | a b   | 4
           """,
       useHeadersInDisplayName = true)
   void addressWithEpochFour_getsTheExpectedCandidatesAndEpoch(
@@ -170,6 +170,29 @@ class PresenceTest {
         "b", (name, node) -> node.observed(failure, List.of(), Optional.empty()));
 
     assertThat(site.replacedSpeaker("a").place().owner(VIP)).isEqualTo(owner);
+  }
+
+  @Test
+  void ownersPodIsReplacedDuringAPartition_takeoverOfTheOtherSideStands() {
+    Site site = Site.with("a", "b").service(service("s").local(), VIP);
+    site.plan = planned("s", "a", "b");
+
+    place(site.servingOn("s", "b"), "b");
+    assertThat(site.silence()).containsOnlyKeys("s");
+    site.servingOn("s").place();
+    site.servingOn("s", "a", "b").place();
+    site.missing.clear();
+    site.node("b").claim(VIP, "b", 5).place();
+
+    assertThat(site.owner(VIP)).isEqualTo("b");
+  }
+
+  @Test
+  void advertisementIsDeleted_missingStandbyDoesNotKeepTheAddressAnnounced() {
+    Site site = Site.with("a", "b").service(service("s"), VIP).advertise();
+    site.plan = planned("s", "a", "b");
+
+    assertThat(place(site, "b").owner(VIP)).isEqualTo("nobody");
   }
 
   /** Node "a" is retiring, and its successor "b" is unreachable. */
