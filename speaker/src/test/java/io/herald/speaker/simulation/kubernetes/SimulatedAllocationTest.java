@@ -108,6 +108,35 @@ class SimulatedAllocationTest {
         .containsExactly(world.machines.get(1));
   }
 
+  @Test
+  void ownerIsCutOffWithTheApiServer_itsLocalPodIsReplaced_successorKeepsItsSessions() {
+    ClusterNode first = kubernetes.nodes.get(0);
+    kubernetes.api.host = first;
+    Deployment app = kubernetes.deploy(List.of(first));
+    LoadBalancer service =
+        kubernetes.expose(app, List.of(LoadBalancer.HTTP), it -> it.local = true);
+    world.run(10_000 * MS);
+    Pod replaced = app.pods.get(0);
+    app.addReadyPod(kubernetes.nodes.get(1));
+    kubernetes.nodes.subList(1, 3).forEach(node -> node.cordon(true));
+    world.run(2000 * MS);
+    Clients clients = world.traffic.startClients();
+
+    first.machine.silent(true);
+    world.run(20_000 * MS);
+    first.kubelet.exit(replaced);
+    world.run(22_000 * MS);
+    first.machine.silent(false);
+    world.run(20_000 * MS);
+    clients.finish();
+
+    assertThat(clients.tally.marks).isZero();
+    assertThat(app.pods).filteredOn(pod -> pod.node == first && pod.ready).hasSize(1);
+    assertThat(world.machines)
+        .filteredOn(machine -> machine.answers(service.address))
+        .containsExactly(world.machines.get(1));
+  }
+
   private LoadBalancer addService() {
     return kubernetes.expose(
         kubernetes.deploy(kubernetes.nodes), List.of(LoadBalancer.HTTP), service -> {});
