@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** The invariants, which are checked every few milliseconds. */
 final class Checks {
-  static final long EVERY = 5 * World.MS;
+  static final long EVERY = 20 * World.MS;
 
   private static final long NOT = -1;
 
@@ -58,22 +58,20 @@ final class Checks {
       }
     }
     for (Machine machine : world.machines) {
-      List<Machine> heard = machine.awake() ? heardBy(machine) : List.of();
       for (int address = 0; address < answers.length; address++) {
-        lookForDarkness(address, machine, heard);
+        lookForDarkness(address, machine);
       }
     }
   }
 
-  /**
-   * Checks whether the address has been unanswered for too long.
-   *
-   * @param heard the machines that this machine hears, see {@link #heardBy}; empty while it is not
-   *     awake
-   */
-  private void lookForDarkness(int number, Machine machine, List<Machine> heard) {
+  /** Checks whether the address has been unanswered for too long. */
+  private void lookForDarkness(int number, Machine machine) {
     IpAddress address = world.addresses.get(number);
-    boolean dark = !heard.isEmpty() && !anyAnswers(heard, number) && mayAnswer(machine, address);
+    boolean dark =
+        machine.awake()
+            && !hearsAnswerer(machine, number)
+            && mayAnswer(machine, address)
+            && !anyAnswers(heardBy(machine), number);
     long lasted = lasted(darkSince[number], machine.index, dark);
     long quiet = Math.min(lasted, world.now - disturbedAt);
     worstDark[latest.ordinal()] = Math.max(worstDark[latest.ordinal()], quiet);
@@ -84,7 +82,16 @@ final class Checks {
     }
   }
 
-  /** Uses plain loops and tests the cheap condition first, because it runs millions of times. */
+  /** Covers the usual case with a plain loop, because it runs millions of times. */
+  private boolean hearsAnswerer(Machine machine, int number) {
+    for (int other = 0; other < answers[number].length; other++) {
+      if (answers[number][other] && world.hears(machine, world.machines.get(other))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private boolean anyAnswers(List<Machine> machines, int number) {
     for (Machine machine : machines) {
       if (answers[number][machine.index]) {

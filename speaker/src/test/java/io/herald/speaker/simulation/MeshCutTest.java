@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 @Tag("slow")
 class MeshCutTest {
-  private static final long SETTLED = 20_000 * World.MS;
+  private static final long SETTLED = 8_000 * World.MS;
 
   /**
    * Longer than the cluster and the allocator need to continue without the unreachable speakers.
@@ -28,7 +28,7 @@ class MeshCutTest {
 
   @Test
   void everyAddressStaysWhereItIs() {
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed = 1; seed <= SimulationTest.seeds(8); seed++) {
       World world = cut(seed, Bug.NONE);
       assertThat(changed(world, CUT)).as("seed %d%n%s", seed, world.timeline).isEmpty();
     }
@@ -44,7 +44,7 @@ class MeshCutTest {
 
   @Test
   void ownerDiesMeanwhile_aStandbyAnswersSoon() {
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed = 1; seed <= SimulationTest.seeds(8); seed++) {
       World world = cut(seed, Bug.NONE);
       world.run(seed * 2_000 * World.MS);
       world.machines.get(0).powerOff();
@@ -61,7 +61,7 @@ class MeshCutTest {
    */
   @Test
   void ownerPausesMeanwhile_soonOnlyOneNodeAnswersAgain() {
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed = 1; seed <= SimulationTest.seeds(8); seed++) {
       World world = cut(seed, Bug.NONE);
       world.run(seed * 2_000 * World.MS);
       world.machines.get(0).pause(1_200 * World.MS);

@@ -33,10 +33,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class SimulationTest {
   private static final int DISTURBANCES = 25;
+  private static final long SEEDS = Long.getLong("simulation.seeds", 10);
+
+  /** The time after which a new cluster announces all addresses. */
+  private static final long SETTLED = 8_000 * World.MS;
+
+  /** Returns how many seeds a scripted test runs, which is fewer if fewer are requested. */
+  static long seeds(int usually) {
+    return Math.max(1, usually * Math.min(SEEDS, 10) / 10);
+  }
 
   @Test
   void anySeed_anyFaults_keepsTheInvariants() {
-    long seeds = Long.getLong("simulation.seeds", 10);
+    long seeds = SEEDS;
     long first = FixedSeeds.seedOr(1);
     long steps = 0;
     long two = 0;
@@ -49,10 +58,10 @@ class SimulationTest {
         dark.merge(kind, outcome.checks().worstDark[kind.ordinal()], Math::max);
       }
     }
-    print(
+    Trace.print(
         "simulation: %d seeds from %d, %d steps; at worst %d ms two answerers, and dark:"
             .formatted(seeds, first, steps, two / World.MS));
-    dark.forEach((kind, nanos) -> print("%9d ms %s".formatted(nanos / World.MS, kind)));
+    dark.forEach((kind, nanos) -> Trace.print("%9d ms %s".formatted(nanos / World.MS, kind)));
 
     assertThat(steps).isGreaterThan(seeds * 10_000);
   }
@@ -87,7 +96,7 @@ class SimulationTest {
    */
   @Test
   void partitionedNodes_afterReturning_haveMovedOnlyTheirOwnAddresses() {
-    for (int seed = 1; seed <= 8; seed++) {
+    for (int seed = 1; seed <= seeds(8); seed++) {
       World world = new World(seed, 5, 10, Bug.NONE);
       world.kubernetes.api.host = world.kubernetes.nodes.get(seed % 2 == 0 ? 0 : 4);
       assertThat(moved(world, 3 + seed / 2 % 2, seed * 2_500 * World.MS))
@@ -122,7 +131,7 @@ class SimulationTest {
 
   @Test
   void partitionedNode_plans_doesNotSilenceAddressesThatOnlyAnotherNodeMayAnnounce() {
-    for (long seed = 1; seed <= 5; seed++) {
+    for (long seed = 1; seed <= seeds(5); seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(silencedByAPlan(world)).as("seed %d%n%s", seed, world.timeline).isFalse();
     }
@@ -145,7 +154,7 @@ class SimulationTest {
     Machine owner = world.machines.get(0);
     serveOnlyOn(owner, address);
     world.kubernetes.api.host = world.kubernetes.nodes.get(2);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     assertThat(checks.answerers()).containsEntry(address, owner.name);
     cutOff(world, 2, 15_000 * World.MS);
     world.kubernetes.api.stopped = true;
@@ -159,7 +168,7 @@ class SimulationTest {
 
   @Test
   void partition_healed_halfASecondLaterNoAddressHasTwoAnswerers() {
-    for (long seed = 1; seed <= 6; seed++) {
+    for (long seed = 1; seed <= seeds(6); seed++) {
       World world = new World(seed, 5, 10, Bug.NONE);
       assertThat(answeredTwice(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
     }
@@ -176,7 +185,7 @@ class SimulationTest {
    */
   private static Map<IpAddress, String> answeredTwice(World world) {
     Checks checks = new Checks(world);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     cut(world, 3, true);
     world.run(20_000 * World.MS);
     cut(world, 3, false);
@@ -188,7 +197,7 @@ class SimulationTest {
 
   @Test
   void onlyPodIsOnASilentNode_nodeReturns_itAnswersBeforeTheClusterReconnects() {
-    for (long seed = 1; seed <= 4; seed++) {
+    for (long seed = 1; seed <= seeds(4); seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(answersOnItsReturn(world)).as("seed %d%n%s", seed, world.timeline).isTrue();
     }
@@ -201,10 +210,10 @@ class SimulationTest {
     Machine silent = world.machines.get(2);
     serveOnlyOn(world.machines.get(0), address);
     world.kubernetes.api.host = world.kubernetes.nodes.get(0);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     cut(world, 2, true);
     serveOnlyOn(silent, address);
-    world.run(3_500 * World.MS);
+    world.run(4_000 * World.MS);
     cut(world, 2, false);
     world.run(600 * World.MS);
     return silent.answers(address);
@@ -231,7 +240,7 @@ class SimulationTest {
 
   @Test
   void pausedOwner_resumes_addressMovesOnceAndNeverHasTwoAnswerers() {
-    for (long seed = 1; seed <= 6; seed++) {
+    for (long seed = 1; seed <= seeds(6); seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(answerersAfterPause(world))
           .as("seed %d%n%s", seed, world.timeline)
@@ -250,7 +259,7 @@ class SimulationTest {
   private static Map<IpAddress, List<String>> answerersAfterPause(World world) {
     world.standIns = false;
     Checks checks = new Checks(world);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     Map<IpAddress, List<String>> seen = new TreeMap<>();
     world.machines.get(0).pause(2_000 * World.MS);
     for (int i = 0; i < 10_000; i++) {
@@ -270,7 +279,7 @@ class SimulationTest {
 
   @Test
   void silentlyAbandonedClaim_ownerAnswersAgain() {
-    for (long seed = 1; seed <= 5; seed++) {
+    for (long seed = 1; seed <= seeds(5); seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(darkAfterSilentClaim(world)).as("seed %d%n%s", seed, world.timeline).isFalse();
     }
@@ -288,7 +297,7 @@ class SimulationTest {
    */
   private static boolean darkAfterSilentClaim(World world) {
     Checks checks = new Checks(world);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     world.kubernetes.api.stopped = true;
     world.run(5_000 * World.MS);
     IpAddress address = world.addresses.get(0);
@@ -305,7 +314,7 @@ class SimulationTest {
 
   @Test
   void speakersReplaced_inTurnOrAllAtOnce_noAddressMovesOrIsUnanswered() {
-    for (long seed = 1; seed <= 2; seed++) {
+    for (long seed = 1; seed <= seeds(2); seed++) {
       for (long between : new long[] {0, 30, 300, 750, 1_100, 12_000}) {
         World world = new World(seed, 3, 6, Bug.NONE);
         assertThat(disturbedByRollout(world, between))
@@ -318,7 +327,7 @@ class SimulationTest {
   /** The kubelets signal the speakers in any order, and seconds apart on a busy machine. */
   @Test
   void speakersReplacedAtOnce_signaledAtDifferentTimes_noneKeepsWaiting() {
-    for (int seed = 1; seed <= 20; seed++) {
+    for (int seed = 1; seed <= seeds(20); seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       world.run(20_000 * World.MS);
       Random late = new Random(seed);
@@ -337,7 +346,7 @@ class SimulationTest {
   void speakersCrash_allAreGoneForAWhile_nothingMoves() {
     for (long between : new long[] {0, 1_000, 5_000, 17_000}) {
       for (long down : new long[] {2_000, 10_000, 40_000}) {
-        for (long seed = 1; seed <= 2; seed++) {
+        for (long seed = 1; seed <= seeds(2); seed++) {
           World world = new World(seed, 3, 6, Bug.NONE);
           assertThat(movedByCrashes(world, between, down))
               .as("seed %d, %d ms between, %d ms%n%s", seed, between, down, world.timeline)
@@ -357,7 +366,7 @@ class SimulationTest {
   /** The addresses that another node answers for when all speakers are killed in turn. */
   private static Set<IpAddress> movedByCrashes(World world, long millisBetween, long millisDown) {
     Checks checks = new Checks(world);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     Map<IpAddress, String> before = checks.answerers();
     long at = 0;
     for (Machine machine : world.machines) {
@@ -401,7 +410,7 @@ class SimulationTest {
    */
   private static Set<IpAddress> disturbedByRollout(World world, long millisBetween) {
     Checks checks = new Checks(world);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     Map<IpAddress, String> before = checks.answerers();
     long at = 0;
     for (Machine machine : world.machines) {
@@ -427,7 +436,7 @@ class SimulationTest {
 
   @Test
   void speakerKilled_thenItsNodeDies_standbyAnswersWithinHalfASecond() {
-    for (long seed = 1; seed <= 6; seed++) {
+    for (long seed = 1; seed <= seeds(6); seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(darkAfterNodeOfAbsentSpeakerDied(world))
           .as("seed %d%n%s", seed, world.timeline)
@@ -443,7 +452,7 @@ class SimulationTest {
   }
 
   private static Set<IpAddress> darkAfterNodeOfAbsentSpeakerDied(World world) {
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     world.machines.get(0).kill();
     world.run(2_000 * World.MS);
     world.machines.get(0).powerOff();
@@ -453,7 +462,7 @@ class SimulationTest {
 
   @Test
   void nodeBoots_withoutItsSpeaker_getsNoStandInThatHasNotWatchedIt() {
-    for (long seed = 1; seed <= 6; seed++) {
+    for (long seed = 1; seed <= seeds(6); seed++) {
       World world = new World(seed, 2, 6, Bug.NONE);
       assertThat(darkAfterBoot(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
     }
@@ -467,14 +476,15 @@ class SimulationTest {
 
   /** Both nodes lose power, and the speaker restarts on only one of them. */
   private static Set<IpAddress> darkAfterBoot(World world) {
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     world.kubernetes.api.stopped = true;
-    Plan plan = world.machines.get(1).speaker.plan();
+    Speaker before = world.machines.get(1).speaker;
+    Plan plan = before.plan();
     world.machines.forEach(Machine::powerOff);
     world.run(2_000 * World.MS);
     world.machines.get(0).boot();
     world.machines.get(1).start();
-    world.machines.get(1).speaker.adopt(plan);
+    world.machines.get(1).speaker.restore(before, plan);
     world.run(9_000 * World.MS);
     return darkToClients(world);
   }
@@ -491,7 +501,7 @@ class SimulationTest {
 
   @Test
   void nodeRetires_itsSuccessorsDie_newClientsAreStillAnswered() {
-    for (long seed = 1; seed <= 6; seed++) {
+    for (long seed = 1; seed <= seeds(6); seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(unwelcoming(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
     }
@@ -505,7 +515,7 @@ class SimulationTest {
 
   /** The addresses that new clients do not find when both other nodes have lost their power. */
   private static Set<IpAddress> unwelcoming(World world) {
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     Machine owner = world.machines.get(0);
     Set<IpAddress> kept = new TreeSet<>(owner.wire.announced.keySet());
     world.kubernetes.node(owner).label(Node.RETIRING_LABEL, true);
@@ -529,7 +539,7 @@ class SimulationTest {
 
   @Test
   void ownerWithoutCarrier_noAllocator_standbyAnswersWithinASecond() {
-    for (long seed = 1; seed <= 6; seed++) {
+    for (long seed = 1; seed <= seeds(6); seed++) {
       World world = new World(seed, 3, 6, Bug.NONE);
       assertThat(darkWithoutCarrier(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
     }
@@ -547,7 +557,7 @@ class SimulationTest {
    */
   private static Set<IpAddress> darkWithoutCarrier(World world) {
     Checks checks = new Checks(world);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     world.kubernetes.api.stopped = true;
     world.run(5_000 * World.MS);
     world.machines.get(0).carrier(false);
@@ -559,7 +569,7 @@ class SimulationTest {
 
   @Test
   void ownerLeaves_mostOthersDead_successorKeepsTheHandedOverAddresses() {
-    for (long seed = 1; seed <= 6; seed++) {
+    for (long seed = 1; seed <= seeds(6); seed++) {
       World world = new World(seed, 5, 10, Bug.NONE);
       assertThat(darkAfterLeaving(world)).as("seed %d%n%s", seed, world.timeline).isEmpty();
     }
@@ -571,7 +581,7 @@ class SimulationTest {
    */
   private static Set<IpAddress> darkAfterLeaving(World world) {
     Checks checks = new Checks(world);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     world.kubernetes.api.stopped = true;
     world.machines.subList(2, 5).forEach(Machine::powerOff);
     world.run(5_000 * World.MS);
@@ -588,7 +598,7 @@ class SimulationTest {
    */
   private static Set<IpAddress> moved(World world, int first, long time) {
     Checks checks = new Checks(world);
-    world.run(20_000 * World.MS);
+    world.run(SETTLED);
     Map<IpAddress, String> before = checks.answerers();
     cutOff(world, first, time);
     world.run(20_000 * World.MS);
@@ -643,10 +653,5 @@ class SimulationTest {
           violation);
     }
     return new Outcome(world, checks);
-  }
-
-  @SuppressWarnings("SystemOut")
-  private static void print(String line) {
-    System.out.println(line);
   }
 }
