@@ -92,7 +92,7 @@ public final class Machine {
     lanAddress = IpAddress.parse("192.168.1." + (11 + index));
     String host = world.twoNetworks ? "10.0.0." + (index + 1) : lanAddress.toString();
     address = new InetSocketAddress(host, 7946);
-    mac = MacAddress.parse("02:00:00:00:00:0" + (index + 1));
+    mac = MacAddress.parse("02:00:00:00:00:%02x".formatted(index + 1));
   }
 
   /** Restores power. The node's speaker has not started yet. */

@@ -359,8 +359,10 @@ class SimulationTest {
   @Test
   @Tag("scale")
   void speakersCrash_kubeletsAreNotProbed_isDetected() {
-    assertThat(movedByCrashes(new World(1, 3, 6, Bug.KUBELETS_ARE_NOT_ASKED), 5_000, 10_000))
-        .isNotEmpty();
+    World world = new World(1, 3, 6, Bug.KUBELETS_ARE_NOT_ASKED);
+    assertThatExceptionOfType(Violation.class)
+        .isThrownBy(() -> movedByCrashes(world, 5_000, 10_000))
+        .withMessageContaining("is dark");
   }
 
   /** The addresses that another node answers for when all speakers are killed in turn. */

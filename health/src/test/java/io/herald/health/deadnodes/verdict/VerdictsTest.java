@@ -3,6 +3,8 @@ package io.herald.health.deadnodes.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.health.deadnodes.verdict.VerdictAction.DeclareDead;
+import io.herald.health.deadnodes.verdict.VerdictAction.Probe;
+import io.herald.health.deadnodes.verdict.VerdictAction.StartTimer;
 import io.herald.health.deadnodes.verdict.VerdictEvent.NodesChanged;
 import io.herald.health.deadnodes.verdict.VerdictEvent.Probed;
 import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
@@ -14,10 +16,12 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.Outage;
 import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +33,7 @@ class VerdictsTest {
   private final Verdicts verdicts = new Verdicts(Verdicts.Role.INITIATOR);
   private final List<VerdictAction> actions = new ArrayList<>();
   private Facts facts = facts();
+  private long now;
 
   @BeforeEach
   void openVote() {
@@ -96,6 +101,30 @@ class VerdictsTest {
     assertThat(actions).last().isInstanceOf(DeclareDead.class);
   }
 
+  @Test
+  void undecidedVotes_becomeRare_andEndAfterAMinute() {
+    List<Duration> attempts = new ArrayList<>();
+    Optional<Duration> timer = Optional.of(Duration.ZERO);
+    for (int round = 0; round < 1000 && timer.isPresent(); round++) {
+      now += timer.get().toNanos();
+      actions.clear();
+      handle(new TimerFired("b"));
+      if (actions.stream().anyMatch(Probe.class::isInstance)) {
+        attempts.add(Duration.ofNanos(now));
+        handle(new Probed("b", false));
+      }
+      timer =
+          actions.stream()
+              .filter(StartTimer.class::isInstance)
+              .map(it -> ((StartTimer) it).delay())
+              .findFirst();
+    }
+
+    assertThat(attempts).hasSizeLessThan(25);
+    assertThat(attempts.get(attempts.size() - 1))
+        .isBetween(Duration.ofSeconds(58), Duration.ofSeconds(75));
+  }
+
   private void vote(String... silentTo) {
     for (String voter : silentTo) {
       handle(new VoteCast("b", voter, false));
@@ -103,7 +132,7 @@ class VerdictsTest {
   }
 
   private void handle(VerdictEvent event) {
-    actions.addAll(verdicts.handle(event, facts, 0));
+    actions.addAll(verdicts.handle(event, facts, now));
   }
 
   private static Facts facts() {

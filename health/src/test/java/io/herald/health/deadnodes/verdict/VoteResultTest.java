@@ -2,9 +2,6 @@ package io.herald.health.deadnodes.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,18 +31,5 @@ class VoteResultTest {
   })
   void verdict(int seats, int asked, int silent, boolean others, VoteResult expected) {
     assertThat(VoteResult.of(seats, asked, silent, others)).isEqualTo(expected);
-  }
-
-  @Test
-  void undecidedVotes_becomeRare_andEndAfterAMinute() {
-    SimulatedCluster cluster = new SimulatedCluster(new Random(0), 3, 0, 0);
-    String isolated = SimulatedCluster.name(0);
-
-    cluster.split(node -> node.equals(isolated) ? 1 : 0);
-    cluster.run(300_000);
-
-    List<Long> attempts = cluster.probeTimes(isolated, SimulatedCluster.name(1));
-    assertThat(attempts).hasSizeLessThan(25);
-    assertThat(attempts.get(attempts.size() - 1)).isBetween(60_000L, 75_000L);
   }
 }
