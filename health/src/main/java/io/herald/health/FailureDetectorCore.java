@@ -14,6 +14,7 @@ import io.herald.health.heartbeat.PeerSet;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.health.heartbeat.Suspicion;
 import io.herald.health.liveness.NodeStates;
+import io.herald.health.liveness.OwnConnectivity.Lan;
 import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.peers.PeerNetwork;
@@ -108,7 +109,7 @@ public final class FailureDetectorCore {
     if (message instanceof Listen next) {
       onListen(next);
     } else if (message instanceof Evidence added) {
-      record(added.evidence());
+      onEvidence(added.evidence());
     } else if (message == Event.TICK) {
       onTick();
     } else if (message == Event.SHORT_TICK) {
@@ -319,7 +320,7 @@ public final class FailureDetectorCore {
   /** Puts takeovers on hold, and starts to check whether this node still has a network. */
   private void onContactLost(InetSocketAddress peer) {
     Optional<String> node = directory.nodeAt(peer);
-    if (node.isPresent() && !tracker.needsLanCheck()) {
+    if (node.isPresent() && !tracker.mayBeCutOff()) {
       log.info(
           "no heartbeats arrive from any speaker: takeovers wait until another host shows that this node is not cut off");
       NodeIdentity silent = directory.identityOf(node.get());
@@ -327,6 +328,14 @@ public final class FailureDetectorCore {
       record(new NodeEvidence.ContactLost());
       checkLan();
     }
+  }
+
+  private void onEvidence(NodeEvidence evidence) {
+    if (evidence instanceof NodeEvidence.LanChecked checked && checked.result() == Lan.HEARD) {
+      // Only frames that arrive from now on count for the next check.
+      lanCheck = lanCheck.map(last -> new LanCheck(lan, peers, last.silent(), inbox.nanoTime()));
+    }
+    record(evidence);
   }
 
   private void checkLan() {

@@ -51,6 +51,10 @@ public final class HealthTracker {
     return nodes.isUrgent();
   }
 
+  boolean mayBeCutOff() {
+    return nodes.mayBeCutOff();
+  }
+
   boolean needsLanCheck() {
     return nodes.needsLanCheck();
   }

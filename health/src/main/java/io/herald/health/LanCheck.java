@@ -21,7 +21,8 @@ import java.util.function.Consumer;
  * Thread-safe.
  *
  * @param silent a node whose heartbeats have stopped. The check uses the interfaces that lead to it
- * @param since when the loss of the heartbeats was noticed, as {@link System#nanoTime}
+ * @param since when the loss of the heartbeats was noticed or the check last succeeded, as {@link
+ *     System#nanoTime}
  */
 record LanCheck(LanHostProbes lan, PeerNetwork heartbeat, NodeIdentity silent, long since) {
 

@@ -215,12 +215,18 @@ public final class NodeStates {
     connectivity.checked(result, watched.size() < 2, nanoTime.getAsLong());
   }
 
-  /**
-   * Returns whether this node may be cut off, so that the caller has to check whether it still
-   * reaches the LAN.
-   */
-  public boolean needsLanCheck() {
+  /** Returns whether takeovers wait because this node may be cut off. */
+  public boolean mayBeCutOff() {
     return connectivity.needsCheck();
+  }
+
+  /** Returns whether the caller has to check that this node still reaches the LAN. */
+  public boolean needsLanCheck() {
+    return mayBeCutOff() || (connectivity.reliesOnCheck() && awaitsProof());
+  }
+
+  private boolean awaitsProof() {
+    return view.outages().keySet().stream().anyMatch(view::isUnproven);
   }
 
   /**
@@ -346,7 +352,7 @@ public final class NodeStates {
    */
   public boolean isUrgent() {
     long now = nanoTime.getAsLong();
-    return view.outages().keySet().stream().anyMatch(view::isUnproven)
+    return awaitsProof()
         || nodes.values().stream()
             .anyMatch(
                 node ->
@@ -436,7 +442,7 @@ public final class NodeStates {
             failures,
             speakerless,
             awaited,
-            outages.update(findings(entries, now), reports, now));
+            outages.update(findings(entries, now), reports, connectivity.timeCutOff(), now));
     return view;
   }
 

@@ -27,6 +27,10 @@ final class Outages {
 
   private final Duration proof;
   private final Map<String, Downtime> earlier = new HashMap<>();
+
+  /** For each outage, how long this node had been cut off in all when it began. */
+  private final Map<String, Long> cutOffBefore = new HashMap<>();
+
   private Map<String, Outage> current = Map.of();
   private Map<String, Finding> findings = Map.of();
 
@@ -37,9 +41,12 @@ final class Outages {
   /**
    * Returns the outages, given the findings about all nodes that are not up. A node that fails
    * while its speaker is down begins a new outage, because it has worked until then.
+   *
+   * @param timeCutOff for how long this node has itself been cut off in all. That time proves
+   *     nothing about other nodes
    */
   Map<String, Outage> update(
-      Map<String, Finding> next, Map<String, SpeakerReport> reports, long now) {
+      Map<String, Finding> next, Map<String, SpeakerReport> reports, long timeCutOff, long now) {
     Set<String> ended = new HashSet<>(current.keySet());
     Map<String, Outage> all = new HashMap<>();
     next.forEach(
@@ -50,8 +57,15 @@ final class Outages {
             ended.remove(node);
           } else {
             before = new Outage(now, speakerOnly, reports, false);
+            cutOffBefore.put(node, timeCutOff);
           }
-          boolean proven = isProven(node, finding, before, now);
+          boolean proven =
+              isProven(
+                  node,
+                  finding,
+                  before,
+                  timeCutOff - cutOffBefore.getOrDefault(node, timeCutOff),
+                  now);
           all.put(node, new Outage(before.since(), speakerOnly, before.reportsBefore(), proven));
         });
     // An outage that this node's own link may have caused says nothing about the other node.
@@ -61,16 +75,20 @@ final class Outages {
       }
     }
     earlier.values().removeIf(downtime -> downtime.expire(proof, now));
+    cutOffBefore.keySet().retainAll(all.keySet());
     current = all;
     findings = next;
     return all;
   }
 
-  private boolean isProven(String node, Finding finding, Outage outage, long now) {
+  private boolean isProven(String node, Finding finding, Outage outage, long unobserved, long now) {
     return switch (finding) {
       case SPEAKER_DOWN -> now - outage.since() >= proof.toNanos();
       case DOUBTFUL -> outage.proven();
-      case DOWN -> outage.proven() || downtime(node).proves(outage.since(), proof, now);
+      case DOWN ->
+          outage.proven()
+              || downtime(node)
+                  .proves(outage.since() + Math.min(unobserved, now - outage.since()), proof, now);
       case FAILED -> true;
     };
   }

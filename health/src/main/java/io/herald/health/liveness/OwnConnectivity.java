@@ -13,6 +13,10 @@ import java.util.OptionalLong;
  * takeovers wait until a host is reached, and then for as long again as the outage lasted, up to
  * {@link #GRACE}.
  *
+ * <p>Without heartbeats, nothing shows if this node's network fails after that check. The check is
+ * therefore repeated while a takeover waits for proof. It can suspend takeovers only once more, so
+ * that a router that answers unreliably cannot prevent them.
+ *
  * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
  */
 public final class OwnConnectivity {
@@ -45,6 +49,14 @@ public final class OwnConnectivity {
   }
 
   private State state = State.CONNECTED;
+
+  /** Whether only a check of the LAN, and no heartbeat, shows that this node has a network. */
+  private boolean reliesOnCheck;
+
+  /** Whether the network has failed again since the heartbeats stopped. */
+  private boolean relapsed;
+
+  private long timeCutOff;
   private long lostAt;
   private long carrierSince;
   private long reconnectedAt;
@@ -56,6 +68,7 @@ public final class OwnConnectivity {
   void lostContact(long now) {
     if (state == State.CONNECTED) {
       state = State.UNSURE;
+      relapsed = false;
       lostAt = now;
       carrierSince = now;
     }
@@ -68,9 +81,11 @@ public final class OwnConnectivity {
   void heard(long now) {
     if (state == State.CUT_OFF) {
       reconnectedAt = now;
+      timeCutOff += now - lostAt;
       graceUntil = OptionalLong.of(now + Math.min(GRACE.toNanos(), now - lostAt));
     }
     state = State.CONNECTED;
+    reliesOnCheck = false;
   }
 
   /**
@@ -81,16 +96,32 @@ public final class OwnConnectivity {
    *     takeovers again without any answer once its link has had a carrier for {@link #GRACE}
    */
   void checked(Lan result, boolean onePeer, long now) {
+    if (reliesOnCheck && result != Lan.HEARD && !needsCheck()) {
+      lostContact(now);
+      relapsed = true;
+    }
+    reliesOnCheck = false;
     if (result == Lan.NO_CARRIER) {
       carrierSince = now;
     }
     if (result == Lan.HEARD) {
       heard(now);
+      reliesOnCheck = !relapsed;
     } else if (needsCheck()) {
       boolean inconclusive = result == Lan.UNKNOWN && state == State.UNSURE;
       boolean overdue = onePeer && now - carrierSince >= GRACE.toNanos();
       state = inconclusive || overdue ? State.CONNECTED : State.CUT_OFF;
     }
+  }
+
+  /** Returns whether the check should be repeated, although it has succeeded. */
+  boolean reliesOnCheck() {
+    return reliesOnCheck;
+  }
+
+  /** Returns the total duration of this node's own outages that have ended. */
+  long timeCutOff() {
+    return timeCutOff;
   }
 
   boolean needsCheck() {

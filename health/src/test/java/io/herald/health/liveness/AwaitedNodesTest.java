@@ -34,6 +34,8 @@ class AwaitedNodesTest {
     "the other port stays down,       a c, NO_CARRIER 10 HEARD 1 c 4,             false",
     "a short outage,                  a c, SILENT 1 c 1,                          false",
     "the neighbors were forgotten,    a c, NO_CARRIER 10 UNKNOWN 30,              true",
+    "cut off after the first check,   a,   HEARD 1 NO_CARRIER 7 HEARD 1,          true",
+    "the router answers unreliably,   a c, HEARD 1 SILENT 1 HEARD 1 SILENT,       false",
     "one of two nodes is cut off,     a,   SILENT 4 SILENT,                       true",
     "the router died with the peer,   a,   SILENT 5 SILENT,                       false",
     "one of two nodes was unplugged,  a,   NO_CARRIER 60 NO_CARRIER 4 SILENT,     true"
@@ -73,6 +75,26 @@ class AwaitedNodesTest {
 
     assertThat(states.view().awaited().contains("a")).isEqualTo(waits);
     assertThat(states.view().failures().isEmpty()).isEqualTo(waits);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, false", "5, true"})
+  void ownOutage_provesNothingAboutTheOtherNode(int secondsAfterwards, boolean proven) {
+    NodeStates states =
+        new NodeStates("self", true, TakeoverTiming.waitingFor(Duration.ofSeconds(5)), () -> now);
+    states.watch(Set.of("a"));
+    states.heartbeat("a", HeartbeatStatus.HEARD, 1);
+    states.lostContact();
+    states.heartbeat("a", HeartbeatStatus.SILENT, 0);
+    states.lanChecked(Lan.SILENT);
+    states.view();
+    now += Duration.ofSeconds(2).toNanos();
+    states.lanChecked(Lan.HEARD);
+
+    now += Duration.ofSeconds(secondsAfterwards).toNanos();
+
+    assertThat(states.view().hasFailed("a")).isEqualTo(proven);
+    assertThat(states.needsLanCheck()).isEqualTo(!proven);
   }
 
   private NodeStates hearing(Duration delay, String... peers) {

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
  * the last events of the first.
  */
 @Tag("simulation")
-@Tag("slow")
 class HistoriesTest {
   @Test
   void anyHistory_harmsNoClient() {

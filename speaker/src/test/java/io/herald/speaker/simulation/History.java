@@ -97,7 +97,7 @@ public final class History {
       world.run(world.random.nextInt(List.of(300, 4000, 15_000).get(world.random.nextInt(3))) * MS);
     }
     // Sometimes the history lasts long enough for Herald's slowest reactions, which take a minute.
-    world.run(mix != Mix.FAULTS && world.random.nextInt(6) == 0 ? 75_000 * MS : 0);
+    world.run(mix != Mix.FAULTS && world.random.nextInt(6) == 0 ? 75_000 * MS : 1000 * MS);
     while (world.now < faults.endsAt()) {
       world.run(faults.endsAt() - world.now);
     }

@@ -117,7 +117,7 @@ class VoteTest {
 
       cluster.split(machine -> machine == lost ? 1 : 0, millis * MS);
 
-      assertThat(cluster.dead.get(cluster.world.machines.get(0)))
+      assertThat(cluster.dead.values().stream().flatMap(Set::stream).distinct())
           .as("seed %d%n%s", seed, cluster.world.timeline)
           .containsExactly(lost.name);
     }
