@@ -2,6 +2,7 @@ package io.herald.announcer.takeover;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.Outage;
 import io.herald.model.plan.Claim;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,8 @@ public final class OwnClaims {
   }
 
   void updateIsolation(NodeView view) {
-    isolation.isolated(view.isolatedSince().isPresent(), nanoTime.getAsLong());
+    boolean inDoubt = view.outages().values().stream().anyMatch(Outage::inDoubt);
+    isolation.isolated(inDoubt || view.isolatedSince().isPresent(), nanoTime.getAsLong());
   }
 
   /** Returns how this node announces the address, or empty if it does not answer for it. */

@@ -442,7 +442,7 @@ public final class NodeStates {
             failures,
             speakerless,
             awaited,
-            outages.update(findings(entries, now), reports, connectivity.timeCutOff(), now));
+            outages.update(findings(entries, now), reports, connectivity, now));
     return view;
   }
 

@@ -42,11 +42,15 @@ final class Outages {
    * Returns the outages, given the findings about all nodes that are not up. A node that fails
    * while its speaker is down begins a new outage, because it has worked until then.
    *
-   * @param timeCutOff for how long this node has itself been cut off in all. That time proves
-   *     nothing about other nodes
+   * @param own this node's own network. The time in which that was down proves nothing about other
+   *     nodes
    */
   Map<String, Outage> update(
-      Map<String, Finding> next, Map<String, SpeakerReport> reports, long timeCutOff, long now) {
+      Map<String, Finding> next,
+      Map<String, SpeakerReport> reports,
+      OwnConnectivity own,
+      long now) {
+    long timeCutOff = own.timeCutOff();
     Set<String> ended = new HashSet<>(current.keySet());
     Map<String, Outage> all = new HashMap<>();
     next.forEach(
@@ -66,7 +70,10 @@ final class Outages {
                   before,
                   timeCutOff - cutOffBefore.getOrDefault(node, timeCutOff),
                   now);
-          all.put(node, new Outage(before.since(), speakerOnly, before.reportsBefore(), proven));
+          all.put(
+              node,
+              new Outage(
+                  before.since(), speakerOnly, before.reportsBefore(), proven, own.isPresumed()));
         });
     // An outage that this node's own link may have caused says nothing about the other node.
     for (String node : ended) {

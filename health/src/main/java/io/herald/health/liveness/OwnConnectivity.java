@@ -56,6 +56,7 @@ public final class OwnConnectivity {
   /** Whether the network has failed again since the heartbeats stopped. */
   private boolean relapsed;
 
+  private boolean presumed;
   private long timeCutOff;
   private long lostAt;
   private long carrierSince;
@@ -85,6 +86,7 @@ public final class OwnConnectivity {
       graceUntil = OptionalLong.of(now + Math.min(GRACE.toNanos(), now - lostAt));
     }
     state = State.CONNECTED;
+    presumed = false;
     reliesOnCheck = false;
   }
 
@@ -110,6 +112,7 @@ public final class OwnConnectivity {
     } else if (needsCheck()) {
       boolean inconclusive = result == Lan.UNKNOWN && state == State.UNSURE;
       boolean overdue = onePeer && now - carrierSince >= GRACE.toNanos();
+      presumed = overdue;
       state = inconclusive || overdue ? State.CONNECTED : State.CUT_OFF;
     }
   }
@@ -117,6 +120,11 @@ public final class OwnConnectivity {
   /** Returns whether the check should be repeated, although it has succeeded. */
   boolean reliesOnCheck() {
     return reliesOnCheck;
+  }
+
+  /** Returns whether this node allows takeovers although it has reached no host. */
+  boolean isPresumed() {
+    return presumed;
   }
 
   /** Returns the total duration of this node's own outages that have ended. */
