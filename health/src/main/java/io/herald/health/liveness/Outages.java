@@ -1,11 +1,13 @@
 package io.herald.health.liveness;
 
+import io.herald.health.liveness.OwnConnectivity.Gap;
 import io.herald.model.nodes.Outage;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,9 +30,7 @@ final class Outages {
   private final Duration proof;
   private final Map<String, Downtime> earlier = new HashMap<>();
 
-  /** For each outage, how long this node had been cut off in all when it began. */
-  private final Map<String, Long> cutOffBefore = new HashMap<>();
-
+  private Optional<Gap> lastGap = Optional.empty();
   private Map<String, Outage> current = Map.of();
   private Map<String, Finding> findings = Map.of();
 
@@ -50,7 +50,7 @@ final class Outages {
       Map<String, SpeakerReport> reports,
       OwnConnectivity own,
       long now) {
-    long timeCutOff = own.timeCutOff();
+    own.lastGap().filter(gap -> !lastGap.equals(Optional.of(gap))).ifPresent(this::interrupt);
     Set<String> ended = new HashSet<>(current.keySet());
     Map<String, Outage> all = new HashMap<>();
     next.forEach(
@@ -61,15 +61,8 @@ final class Outages {
             ended.remove(node);
           } else {
             before = new Outage(now, speakerOnly, reports, false);
-            cutOffBefore.put(node, timeCutOff);
           }
-          boolean proven =
-              isProven(
-                  node,
-                  finding,
-                  before,
-                  timeCutOff - cutOffBefore.getOrDefault(node, timeCutOff),
-                  now);
+          boolean proven = isProven(node, finding, before, now);
           all.put(
               node,
               new Outage(
@@ -78,24 +71,38 @@ final class Outages {
     // An outage that this node's own link may have caused says nothing about the other node.
     for (String node : ended) {
       if (findings.get(node) == Finding.DOWN) {
-        downtime(node).add(current.get(node).since(), now);
+        downtime(node).add(observedSince(current.get(node)), now);
       }
     }
     earlier.values().removeIf(downtime -> downtime.expire(proof, now));
-    cutOffBefore.keySet().retainAll(all.keySet());
     current = all;
     findings = next;
     return all;
   }
 
-  private boolean isProven(String node, Finding finding, Outage outage, long unobserved, long now) {
+  /**
+   * Ends the observation of all outages at a gap in this node's own network, in which a node may
+   * have been back. What was seen before the gap still adds to a node's downtime.
+   */
+  private void interrupt(Gap gap) {
+    current.forEach(
+        (node, outage) -> {
+          if (!outage.speakerOnly() && gap.from() - observedSince(outage) > 0) {
+            downtime(node).add(observedSince(outage), gap.from());
+          }
+        });
+    lastGap = Optional.of(gap);
+  }
+
+  private long observedSince(Outage outage) {
+    return lastGap.map(Gap::until).filter(end -> end - outage.since() > 0).orElse(outage.since());
+  }
+
+  private boolean isProven(String node, Finding finding, Outage outage, long now) {
     return switch (finding) {
       case SPEAKER_DOWN -> now - outage.since() >= proof.toNanos();
       case DOUBTFUL -> outage.proven();
-      case DOWN ->
-          outage.proven()
-              || downtime(node)
-                  .proves(outage.since() + Math.min(unobserved, now - outage.since()), proof, now);
+      case DOWN -> outage.proven() || downtime(node).proves(observedSince(outage), proof, now);
       case FAILED -> true;
     };
   }

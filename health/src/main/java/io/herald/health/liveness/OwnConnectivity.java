@@ -1,6 +1,7 @@
 package io.herald.health.liveness;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -38,6 +39,9 @@ public final class OwnConnectivity {
     UNKNOWN
   }
 
+  /** A period in which this node was cut off. */
+  record Gap(long from, long until) {}
+
   private enum State {
     CONNECTED,
     /**
@@ -57,7 +61,7 @@ public final class OwnConnectivity {
   private boolean relapsed;
 
   private boolean presumed;
-  private long timeCutOff;
+  private Optional<Gap> lastGap = Optional.empty();
   private long lostAt;
   private long carrierSince;
   private long reconnectedAt;
@@ -82,7 +86,7 @@ public final class OwnConnectivity {
   void heard(long now) {
     if (state == State.CUT_OFF) {
       reconnectedAt = now;
-      timeCutOff += now - lostAt;
+      lastGap = Optional.of(new Gap(lostAt, now));
       graceUntil = OptionalLong.of(now + Math.min(GRACE.toNanos(), now - lostAt));
     }
     state = State.CONNECTED;
@@ -127,9 +131,9 @@ public final class OwnConnectivity {
     return presumed;
   }
 
-  /** Returns the total duration of this node's own outages that have ended. */
-  long timeCutOff() {
-    return timeCutOff;
+  /** Returns the last outage of this node that has ended. */
+  Optional<Gap> lastGap() {
+    return lastGap;
   }
 
   boolean needsCheck() {
