@@ -88,7 +88,11 @@ public final class Membership {
     speaker.replica.write(keyOf(speaker.machine), new Joined(speaker.memberId, world.now, true));
   }
 
-  void heard(Machine from) {
+  /** Records gossip. That of a new actor system does not make the node's old member reachable. */
+  void heard(Machine from, MemberId sender) {
+    if (joined[from.index] != null && !joined[from.index].id().equals(sender)) {
+      return;
+    }
     boolean wasLate = world.now - heardAt[from.index] >= unreachableAfter;
     heardAt[from.index] = world.now;
     if (wasLate) {

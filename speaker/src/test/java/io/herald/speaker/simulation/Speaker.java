@@ -212,7 +212,7 @@ public final class Speaker {
         send(
             peer,
             receiver -> {
-              receiver.membership.heard(machine);
+              receiver.membership.heard(machine, memberId);
               receiver.replica.onGossip(machine, registers);
               receiver.accept(newest);
             });
