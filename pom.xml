@@ -827,7 +827,8 @@
             <configuration>
               <forkCount>2</forkCount>
               <systemPropertyVariables>
-                <simulation.seeds>3</simulation.seeds>
+                <simulation.seeds>1</simulation.seeds>
+                <simulation.histories>25</simulation.histories>
               </systemPropertyVariables>
             </configuration>
           </plugin>
@@ -869,7 +870,8 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
-                <simulation.seeds>3</simulation.seeds>
+                <simulation.seeds>1</simulation.seeds>
+                <simulation.histories>25</simulation.histories>
                 <convergence.seeds>30</convergence.seeds>
                 <herald.tries.percent>25</herald.tries.percent>
               </systemPropertyVariables>

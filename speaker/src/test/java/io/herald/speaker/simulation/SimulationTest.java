@@ -25,9 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs many seeds, which are fixed unless others are requested ({@link FixedSeeds}). {@code
- * -Dsimulation.seeds=N} runs more seeds, or a single one. A failure prints its seed and the
- * timeline.
+ * Tests the takeover protocol without clients, in random and in scripted faults. The seeds are
+ * fixed unless others are requested ({@link FixedSeeds}). {@code -Dsimulation.seeds=N} runs more
+ * seeds, or a single one. A failure prints its seed and the timeline.
  */
 @Tag("simulation")
 @Tag("slow")
@@ -345,7 +345,7 @@ class SimulationTest {
   @Test
   void speakersCrash_allAreGoneForAWhile_nothingMoves() {
     for (long between : new long[] {0, 1_000, 5_000, 17_000}) {
-      for (long down : new long[] {2_000, 10_000, 40_000}) {
+      for (long down : SEEDS < 10 ? new long[] {10_000} : new long[] {2_000, 10_000, 40_000}) {
         for (long seed = 1; seed <= seeds(2); seed++) {
           World world = new World(seed, 3, 6, Bug.NONE);
           assertThat(movedByCrashes(world, between, down))

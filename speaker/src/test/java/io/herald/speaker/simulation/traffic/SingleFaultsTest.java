@@ -13,12 +13,14 @@ import io.herald.speaker.simulation.World;
 import io.herald.speaker.simulation.kubernetes.Deployment;
 import io.herald.speaker.simulation.kubernetes.LoadBalancer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients see of single faults, in a cluster of three nodes with the default settings. */
+@Tag("simulation")
 class SingleFaultsTest {
   private static final long SEED = Long.getLong("simulation.seed", 1);
 
