@@ -103,6 +103,19 @@ public record NodeState(
   }
 
   /**
+   * Returns the state after the kubelet of a node without a speaker has answered. That changes only
+   * a node whose uptime is broken.
+   *
+   * @param recovers whether the interruption was too brief for a reboot, so that the node counts as
+   *     having worked throughout
+   */
+  NodeState kubeletAnswered(boolean recovers) {
+    return uptime == Uptime.BROKEN
+        ? new NodeState(heartbeat, recovers ? Uptime.CONTINUOUS : uptime, true, since)
+        : this;
+  }
+
+  /**
    * Returns the state after another speaker or the node's kubelet has confirmed that the node is
    * up. The confirmation is ignored if this speaker already knows whether the node has run without
    * interruption.

@@ -79,6 +79,13 @@ public final class NodeStates {
     /** True if the network drops the replies that stand-ins send on the node's behalf. */
     boolean repliesDropped;
 
+    /**
+     * True if an answer of the kubelet may end the node's interruption. That is so once, and again
+     * after each sign that the whole node was silent. Otherwise a node that has lost only its LAN
+     * port would seem to recover again and again.
+     */
+    boolean mayRecover;
+
     /** True if {@link #failed} has lasted long enough to end sessions. */
     boolean failureProven;
 
@@ -148,6 +155,7 @@ public final class NodeStates {
    */
   public void declaredDead(Set<String> names) {
     declaredDead = names;
+    names.stream().map(nodes::get).filter(Objects::nonNull).forEach(node -> node.mayRecover = true);
   }
 
   /** Replaces the list of the cluster's Nodes, which shows which nodes have been deleted. */
@@ -186,6 +194,7 @@ public final class NodeStates {
       node.checks = node.checks.reset();
       node.failed = Optional.empty();
       node.failureProven = false;
+      node.mayRecover = true;
       node.probedAt = status.isMissed() ? Optional.empty() : node.probedAt;
     }
     node.kernelAlive |= node.state.kernelAnswers();
@@ -308,6 +317,23 @@ public final class NodeStates {
       node.checks = node.checks.reset();
     }
     updateFailure(name, node);
+    node.mayRecover |= result == KubeletResult.UNREACHABLE;
+    if (result == KubeletResult.ANSWERS && node.heartbeat.isMissed() && node.failed.isEmpty()) {
+      boolean recovers = awaitsRecovery(name, node);
+      node.state = node.state.kubeletAnswered(recovers);
+      node.kernelAlive |= recovers;
+      node.mayRecover &= !recovers;
+    }
+  }
+
+  /**
+   * Returns whether a node without a speaker has stopped answering, but so recently that it cannot
+   * have rebooted if its kubelet answers now.
+   */
+  private boolean awaitsRecovery(String name, Tracked node) {
+    return node.mayRecover
+        && node.state.uptime() == NodeState.Uptime.BROKEN
+        && view.isUnproven(name);
   }
 
   private boolean hearsMajority() {
@@ -374,7 +400,9 @@ public final class NodeStates {
     List<SpeakerReport> due = new ArrayList<>();
     nodes.forEach(
         (name, node) -> {
-          if (reports.containsKey(name) && watched.contains(name) && isKubeletDue(node, now)) {
+          if (reports.containsKey(name)
+              && watched.contains(name)
+              && isKubeletDue(name, node, now)) {
             node.probing = true;
             node.probedAt = node.probedAt.or(() -> Optional.of(now));
             due.add(reports.get(name));
@@ -383,10 +411,13 @@ public final class NodeStates {
     return due;
   }
 
-  private static boolean isKubeletDue(Tracked node, long now) {
+  private boolean isKubeletDue(String name, Tracked node, long now) {
     long waited = node.probedAt.map(at -> now - at).orElse(Long.MAX_VALUE);
     if (node.probing) {
       return false;
+    }
+    if (node.heartbeat.isMissed() && awaitsRecovery(name, node)) {
+      return true;
     }
     if (isChecked(node)) {
       return node.checks.kubelet() != KubeletResult.ANSWERS || waited >= KUBELET_INTERVAL.toNanos();
@@ -451,13 +482,8 @@ public final class NodeStates {
     entries.forEach(
         (name, entry) -> {
           Tracked node = nodes.get(name);
-          if (isReplaceable(entry)) {
-            // Do not wait again after a failed check or a failed test of the stand-ins, because
-            // each has applied its own timeout.
-            boolean failed = node.failureProven || node.repliesDropped;
-            findings.put(name, failed ? Finding.FAILED : silence(entry.since(), now));
-          } else if (entry.status() == NodeStatus.SPEAKER_DOWN) {
-            findings.put(name, Finding.SPEAKER_DOWN);
+          if (isReplaceable(entry) || entry.status() == NodeStatus.SPEAKER_DOWN) {
+            findings.put(name, finding(name, node, entry, now));
           }
         });
     Set<String> others = new HashSet<>(declaredDead);
@@ -469,11 +495,25 @@ public final class NodeStates {
         });
     for (String name : others) {
       NodeView.Entry entry = entries.getOrDefault(name, NodeView.Entry.UNKNOWN);
-      if (!isReplaceable(entry) && !entry.heartbeat().isArriving()) {
-        findings.put(name, silence(now, now));
+      if (!entry.heartbeat().isArriving()) {
+        findings.putIfAbsent(name, silence(now, now));
       }
     }
     return findings;
+  }
+
+  private Finding finding(String name, Tracked node, NodeView.Entry entry, long now) {
+    if (node.failureProven) {
+      return Finding.FAILED;
+    }
+    boolean works =
+        node.failed.isEmpty()
+            && node.state.kernelAnswers()
+            && (entry.heartbeat().isArriving() || !declaredDead.contains(name));
+    if (works) {
+      return node.repliesDropped ? Finding.UNANSWERED : Finding.SPEAKER_DOWN;
+    }
+    return silence(isReplaceable(entry) ? entry.since() : now, now);
   }
 
   private Finding silence(long since, long now) {

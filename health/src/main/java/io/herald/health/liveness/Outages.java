@@ -5,10 +5,8 @@ import io.herald.model.nodes.Outage;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Keeps the one {@link Outage} of each node that is down, and decides when it is proven. Not
@@ -20,11 +18,17 @@ final class Outages {
   enum Finding {
     /** Only the speaker is down, and the node seems to work. */
     SPEAKER_DOWN,
+    /** Only the speaker is down, and nobody can answer on the node's behalf. */
+    UNANSWERED,
     /** The node seems down, but this node may be the one that is cut off. */
     DOUBTFUL,
     DOWN,
     /** The node has failed a check that has applied a timeout of its own. */
-    FAILED
+    FAILED;
+
+    boolean concernsOnlySpeaker() {
+      return this == SPEAKER_DOWN || this == UNANSWERED;
+    }
   }
 
   private final Duration proof;
@@ -51,15 +55,12 @@ final class Outages {
       OwnConnectivity own,
       long now) {
     own.lastGap().filter(gap -> !lastGap.equals(Optional.of(gap))).ifPresent(this::interrupt);
-    Set<String> ended = new HashSet<>(current.keySet());
     Map<String, Outage> all = new HashMap<>();
     next.forEach(
         (node, finding) -> {
-          boolean speakerOnly = finding == Finding.SPEAKER_DOWN;
+          boolean speakerOnly = finding.concernsOnlySpeaker();
           Outage before = current.get(node);
-          if (before != null && before.speakerOnly() == speakerOnly) {
-            ended.remove(node);
-          } else {
+          if (before == null || (before.speakerOnly() && !speakerOnly)) {
             before = new Outage(now, speakerOnly, reports, false);
           }
           boolean proven = isProven(node, finding, before, now);
@@ -69,8 +70,9 @@ final class Outages {
                   before.since(), speakerOnly, before.reportsBefore(), proven, own.isPresumed()));
         });
     // An outage that this node's own link may have caused says nothing about the other node.
-    for (String node : ended) {
-      if (findings.get(node) == Finding.DOWN) {
+    for (String node : current.keySet()) {
+      boolean isBack = !all.containsKey(node) || all.get(node).speakerOnly();
+      if (isBack && findings.get(node) == Finding.DOWN) {
         downtime(node).add(observedSince(current.get(node)), now);
       }
     }
@@ -100,10 +102,10 @@ final class Outages {
 
   private boolean isProven(String node, Finding finding, Outage outage, long now) {
     return switch (finding) {
-      case SPEAKER_DOWN -> now - outage.since() >= proof.toNanos();
+      case SPEAKER_DOWN -> outage.proven() || now - observedSince(outage) >= proof.toNanos();
       case DOUBTFUL -> outage.proven();
       case DOWN -> outage.proven() || downtime(node).proves(observedSince(outage), proof, now);
-      case FAILED -> true;
+      case UNANSWERED, FAILED -> true;
     };
   }
 

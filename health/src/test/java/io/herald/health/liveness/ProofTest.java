@@ -71,7 +71,7 @@ class ProofTest {
 
     nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
     assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.NODE_DOWN);
-    assertThat(nodes.view().hasFailed("a")).isTrue();
+    assertThat(nodes.view().isUnproven("a")).isFalse();
     assertThat(nodes.states().get("a").standsIn(now)).as("its own replies may arrive").isTrue();
 
     nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
@@ -155,6 +155,53 @@ class ProofTest {
     }
 
     assertThat(first).isEqualTo(proving);
+  }
+
+  @Test
+  void briefSilenceOfANodeWithoutASpeaker_endsWhenItsKubeletAnswers() {
+    start(false);
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
+    for (int silence = 0; silence < 2; silence++) {
+      nodes.neighborProbe("a", false);
+      assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.NODE_DOWN);
+      now += Duration.ofSeconds(2).toNanos();
+      probeKubelets(KubeletResult.UNREACHABLE);
+      now += Duration.ofSeconds(2).toNanos();
+
+      probeKubelets(KubeletResult.ANSWERS);
+
+      assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.SPEAKER_DOWN);
+    }
+  }
+
+  @Test
+  void nodeWithoutASpeaker_whoseKubeletAnswersButNotItsLanPort_recoversOnlyOnce() {
+    start(false);
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
+    for (int round = 0; round < 2; round++) {
+      nodes.neighborProbe("a", false);
+      nodes.view();
+      probeKubelets(KubeletResult.ANSWERS);
+      nodes.view();
+    }
+
+    assertThat(millisUntil(view -> !view.isUnproven("a"), KubeletResult.ANSWERS)).isEqualTo(5000);
+    assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.NODE_DOWN);
+  }
+
+  @Test
+  void restartedSpeaker_endsTheProofThatItsNodeHasFailed() {
+    start(false);
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
+    nodes.neighborProbe("a", false);
+    millisUntil(view -> view.hasFailed("a"), KubeletResult.UNREACHABLE);
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 2);
+    assertThat(nodes.view().isUnproven("a")).as("a takeover does not wait again").isFalse();
+
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
+    nodes.declaredDead(Set.of("a"));
+
+    assertThat(nodes.view().hasFailed("a")).isFalse();
   }
 
   @Test
