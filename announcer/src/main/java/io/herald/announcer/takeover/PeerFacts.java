@@ -36,9 +36,8 @@ import java.util.stream.Stream;
 public final class PeerFacts {
 
   /**
-   * How long an owner must be up again before the node that took over its address hands it back.
-   * This matters only while no allocator runs: an allocator changes the plan sooner, so that the
-   * address stays where it is.
+   * How long a node keeps an address that it was handed, although its own plan names another owner.
+   * The plan under which that owner has handed the address over arrives within this time.
    */
   static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
@@ -140,11 +139,19 @@ public final class PeerFacts {
     return others;
   }
 
+  /** Returns whether a node is down, but may still keep its addresses. */
+  boolean mayKeepAddresses(String other) {
+    return nodes.isUnproven(other) || nodes.awaited().contains(other);
+  }
+
   /**
    * Returns whether the node {@code holder}, which announced the address until its outage began,
-   * keeps it for now, because this node may take it over only with proof.
+   * keeps it for now. This node may be the one that is cut off, or may take over only with proof.
    */
   boolean keeps(Assignment planned, String holder) {
+    if (nodes.awaited().contains(holder)) {
+      return true;
+    }
     return nodes.isUnproven(holder)
         && planned
             .candidate(node)

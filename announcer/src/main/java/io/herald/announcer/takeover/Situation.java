@@ -21,7 +21,8 @@ import java.util.Set;
  * @param unableCandidates the other candidates that fail a health check, or report no interface
  *     with a carrier for the address
  * @param ownerSettled whether the owner has been {@link NodeStatus#UP} with unchanged interfaces
- *     for {@code PeerFacts.SETTLE_TIME}, so that it may get the address back after a takeover
+ *     for {@code PeerFacts.SETTLE_TIME}, so that an address which it has handed over goes back if
+ *     the plan still says so
  * @param ownClaim this node's claim, or empty if it does not answer for the address
  * @param resuming whether another node may be answering although the plan does not say so. That is
  *     possible after this node lost its carrier, was paused or restarted, and if the previous owner

@@ -155,7 +155,7 @@ public final class SituationTracker {
       if (peers.isDown(other)) {
         competitors.suspend(other);
       }
-      if (!next.isUnproven(other)) {
+      if (!peers.mayKeepAddresses(other)) {
         competitors.removeSuspended(other);
       }
       if (peers.isDown(other) || next.failures().containsKey(other)) {
@@ -435,17 +435,8 @@ public final class SituationTracker {
     boolean failsCheck =
         assignment.filter(planned -> peers.failed(planned).contains(node)).isPresent();
     Optional<Assignment> elsewhere = assignment.filter(unused -> announced.isEmpty());
-    // A node that has taken the address over keeps it through a short outage, like an owner.
     Optional<Claim> competitor =
-        competitors
-            .current(address)
-            .or(
-                () ->
-                    elsewhere.flatMap(
-                        planned ->
-                            competitors
-                                .suspended(address)
-                                .filter(claim -> peers.keeps(planned, claim.node()))));
+        competitors.current(address).or(() -> elsewhere.flatMap(this::suspendedClaim));
     return new Situation(
         node,
         assignment,
@@ -466,6 +457,19 @@ public final class SituationTracker {
             .map(planned -> peers.betterThan(links.connectivity(address, selection), planned))
             .orElse(Set.of()),
         assignment.filter(peers::hasBetterCandidateByReports).isPresent());
+  }
+
+  /**
+   * Returns the claim of a node that has taken the address over, and keeps it through a short
+   * outage like an owner. A doubt about that takeover counts only while the plan's owner can
+   * object.
+   */
+  private Optional<Claim> suspendedClaim(Assignment planned) {
+    boolean ownerIsDown = planned.lastOwner().filter(peers::isDown).isPresent();
+    return competitors
+        .suspended(planned.address())
+        .filter(claim -> peers.keeps(planned, claim.node()))
+        .map(claim -> claim.markedInDoubt(claim.inDoubt() && !ownerIsDown));
   }
 
   /**

@@ -24,8 +24,8 @@ import java.util.Optional;
  * started. An earlier standby that has never sent one is skipped: waiting for it could leave the
  * address unanswered, and if both nodes answer, {@link ClaimOrder} resolves the conflict.
  *
- * <p>After a takeover, this node keeps the address until the plan names it, or until the owner has
- * been back for {@code PeerFacts.SETTLE_TIME}.
+ * <p>After a takeover, this node keeps the address even if the owner returns, because handing it
+ * back would end sessions without a reason. Only a newer plan moves it.
  */
 public final class Takeover {
   private final Situation situation;
@@ -186,9 +186,7 @@ public final class Takeover {
     if (!ahead) {
       return new HandOver(node, handOverEpoch(node), "the plan says node " + node);
     }
-    return shouldGiveBack()
-        ? new HandOver(owner(), nextEpoch(), "the owner is alive")
-        : keepUnlessOwnerAnswers();
+    return keepUnlessOwnerAnswers();
   }
 
   /**
@@ -205,16 +203,6 @@ public final class Takeover {
     return situation.probe() == LanProbeState.SPEAKER && isAble(owner())
         ? new HandOver(owner(), nextEpoch(), "the owner still answers on the LAN")
         : new Provisional(situation.ownEpoch(), "keeping the takeover until the plan confirms it");
-  }
-
-  /**
-   * Returns whether this node should hand an address that it took over back to the owner. The owner
-   * must be usable, and either have been up for {@code PeerFacts.SETTLE_TIME} or still answer
-   * probes for the address.
-   */
-  private boolean shouldGiveBack() {
-    boolean back = situation.status(owner()) == NodeStatus.UP && situation.ownerSettled();
-    return isAble(owner()) && (back || situation.probe() == LanProbeState.SPEAKER);
   }
 
   private Decision decideAsSilentNonOwner() {

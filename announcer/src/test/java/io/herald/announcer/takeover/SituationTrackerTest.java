@@ -157,11 +157,11 @@ class SituationTrackerTest {
   void handedOverAMomentAgo_ownerAliveForLong_isNotHandedBack() {
     tracker.peers().updateReports(reports(true));
     pass(Duration.ofMinutes(1));
-    started(OWN, plan(2, 5, "b", "a").assignment(VIP).orElseThrow());
-    assertThat(decision()).isInstanceOf(Decision.Provisional.class);
+    tracker.applyPlan(plan(2, 4, "a", "c"));
+    started(OWN, plan(3, 5, "b", "a").assignment(VIP).orElseThrow());
 
     pass(Duration.ofSeconds(10));
-    assertThat(decision()).as("the plan is slow").isInstanceOf(Decision.Provisional.class);
+    assertThat(decision()).as("the plan is slow").isInstanceOf(Decision.Hold.class);
 
     pass(Duration.ofSeconds(6));
     assertThat(decision()).as("no such plan has come").isInstanceOf(Decision.HandOver.class);
@@ -620,7 +620,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void ownersInterfaceGone_standbyTakesOver_andGivesBackOnlyWhenItHasSettled() {
+  void ownersInterfaceGone_standbyTakesOver_andKeepsTheAddressWhenItIsBack() {
     tracker.peers().updateReports(reports(true));
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
 
@@ -629,10 +629,8 @@ class SituationTrackerTest {
     started(OWN);
 
     tracker.peers().updateReports(reports(true));
-    pass(Duration.ofSeconds(10));
+    pass(Duration.ofMinutes(1));
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
-    pass(Duration.ofSeconds(10));
-    assertThat(decision()).isInstanceOf(Decision.HandOver.class);
   }
 
   private static Map<String, SpeakerReport> reports(boolean carrier) {
@@ -775,11 +773,16 @@ class SituationTrackerTest {
 
   /** The owner is dead, "c" has taken over, and no plan has followed. */
   @ParameterizedTest
-  @CsvSource({"NODE_DOWN, a, false", "SPEAKER_DOWN, a, false", "NODE_DOWN, c, true"})
+  @CsvSource({
+    "NODE_DOWN, a, false, false",
+    "NODE_DOWN, a, true, false",
+    "SPEAKER_DOWN, a, false, false",
+    "NODE_DOWN, c, false, true"
+  })
   void silentNodeThatHasTakenOver_isProtectedLikeAnOwner(
-      NodeStatus status, String reached, boolean atOnce) {
+      NodeStatus status, String reached, boolean inDoubt, boolean atOnce) {
     tracker.updateNodes(Views.with(tracker.peers().nodes(), "a", NodeStatus.NODE_DOWN, now));
-    tracker.recordClaim(claim("c9"));
+    tracker.recordClaim(claim("c9").markedInDoubt(inDoubt));
     NodeView down = Views.with(tracker.peers().nodes(), "c", status, now);
 
     tracker.updateNodes(unproven(down, "c", Takeovers.passing("b", reached)));

@@ -250,7 +250,7 @@ class TakeoverTest {
             .owner(UP)
             .ownerSettled()
             .own(6)
-            .gives(new Decision.HandOver("o", 7, "the owner is alive")));
+            .gives(holding));
     rows.add(row("took over, owner leaving", "o", ME).owner(LEAVING).own(6).gives(holding));
     rows.add(row("took over, owner away", "o", ME).owner(SPEAKER_DOWN).own(6).gives(holding));
     rows.add(row("took over, owner unknown", "o", ME).own(6).gives(holding));
