@@ -232,14 +232,19 @@ public final class MoveEffects {
 
   /**
    * Returns whether a session would end if a node lost its addresses. Besides those that it owns,
-   * it has probably taken over those whose owner and earlier standbys cannot announce.
+   * it has probably taken over those whose owner and earlier standbys cannot announce. If all
+   * standbys seem to be down, any of them may be back first, so every session counts.
    */
   public static boolean endsSessionsOn(
       String node, Plan plan, Map<String, SpeakerReport> reports, NodeView nodes) {
     return plan.assignments().values().stream()
         .filter(planned -> isFirstInLine(node, planned, reports, nodes))
-        .flatMap(planned -> ofNextTakeover(planned, node, reports, nodes).stream())
-        .anyMatch(TakeoverHarm::endsSessions);
+        .anyMatch(
+            planned ->
+                ofNextTakeover(planned, node, reports, nodes)
+                    .map(TakeoverHarm::endsSessions)
+                    .orElse(
+                        planned.candidates().size() > 1 && !planned.sessions().kinds().isEmpty()));
   }
 
   private static boolean isFirstInLine(

@@ -94,6 +94,15 @@ class TakeoverHarmTest {
         .isEqualTo(expected);
   }
 
+  /** The standby may be back by the time that the others learn of the owner's fault. */
+  @Test
+  void noStandbyRuns_losingTheAddressStillEndsItsSessions() {
+    NodeView nodes = view("b", NodeStatus.NODE_DOWN);
+
+    assertThat(MoveEffects.endsSessionsOn("a", plan(address("a", "b")), Map.of(), nodes)).isTrue();
+    assertThat(MoveEffects.endsSessionsOn("a", plan(address("a")), Map.of(), nodes)).isFalse();
+  }
+
   private static NodeView view(String node, NodeStatus status) {
     var entry = new NodeView.Entry(status, 0, HeartbeatStatus.UNKNOWN, false, false, "");
     return new NodeView(Map.of(node, entry), Set.of(), Map.of());
