@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 
 /**
  * A bug that harms clients, which {@link PlantedBugTest} puts into Herald by changing the result of
- * one method. Herald has had all of them, except for the last two.
+ * one method. Herald has had all of them, except for the last three.
  */
 public enum Harm {
   /** A silence of 250 ms moves an address, and cuts its sessions. */
@@ -71,6 +71,8 @@ public enum Harm {
   LOST_CARRIER_DOES_NOT_WAIT(
       "speaker.adapters.OwnReportCore.lossDelay", "without proof", 3, always(Duration.ZERO)),
 
+  WRITES_WITHOUT_THE_LEASE(
+      "allocator.SnapshotWatch.mayAllocate", "without the Lease", 1, always(true)),
   CORDON_IGNORES_UDP(Harm.GATE, "UDP", 204, ignores("CORDON", SessionKind.UDP)),
   BALANCE_IGNORES_THE_NODE_RULES(Harm.GATE, "TCP", 584, ignores("BALANCE", SessionKind.TCP));
 

@@ -196,7 +196,7 @@ final class PurityRules {
       noClasses()
           .that()
           .haveNameMatching(
-              "io\\.herald\\..*\\.(\\w+Core|HealthTracker|LanCheck|KernelProber|PodMarker|SpeakerlessRounds|VerdictExchange|Voter)(\\$.*)?")
+              "io\\.herald\\..*\\.(\\w+Core|AddressBookKeeper|AllocatorInputs|AllocatorReporter|PassRunner|PassSchedule|ServiceReconciler|SnapshotWatch|HealthTracker|LanCheck|KernelProber|PodMarker|SpeakerlessRounds|VerdictExchange|Voter)(\\$.*)?")
           .should()
           .accessTargetWhere(READS_THE_CLOCK);
 

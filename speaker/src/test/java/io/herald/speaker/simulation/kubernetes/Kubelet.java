@@ -146,7 +146,6 @@ final class Kubelet {
     if (pod.running != running) {
       pod.running = running;
       pod.process += running ? 1 : 0;
-      cluster.processListeners.forEach(listener -> listener.accept(pod));
     }
   }
 

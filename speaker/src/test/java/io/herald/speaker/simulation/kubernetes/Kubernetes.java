@@ -2,7 +2,6 @@ package io.herald.speaker.simulation.kubernetes;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
-import io.herald.model.api.Event;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
@@ -42,9 +41,9 @@ public final class Kubernetes {
 
   public final Changes changes;
   final World world;
-  final List<Consumer<Pod>> processListeners = new ArrayList<>();
+
   final List<Consumer<Pod>> markListeners = new ArrayList<>();
-  final List<Consumer<Event>> eventListeners = new ArrayList<>();
+
   private int names;
 
   /** Creates a cluster with a Node for each machine, and without applications. */
@@ -148,16 +147,6 @@ public final class Kubernetes {
   /** Calls the listener whenever a speaker has marked a pod as not ready. */
   public void onMark(Consumer<Pod> listener) {
     markListeners.add(listener);
-  }
-
-  /** Calls the listener whenever {@link Pod#running} has changed. */
-  public void onProcessChange(Consumer<Pod> listener) {
-    processListeners.add(listener);
-  }
-
-  /** Calls the listener for each event that an allocator publishes. */
-  public void onEvent(Consumer<Event> listener) {
-    eventListeners.add(listener);
   }
 
   /**

@@ -72,12 +72,6 @@ public final class ProxyWatch {
     return started && !stopped;
   }
 
-  /** Stops kube-proxy for a while. */
-  public void stop(long duration) {
-    setStopped(true);
-    node.machine.inKernel(duration, () -> setStopped(false));
-  }
-
   void setStopped(boolean next) {
     if (stopped != next && node.machine.powered) {
       cluster.world.note(node.name, next ? "stops its kube-proxy" : "starts its kube-proxy");

@@ -114,11 +114,6 @@ final class SimulatedApi implements KubernetesApi {
   }
 
   @Override
-  public void publish(Event event) {
-    cluster.eventListeners.forEach(listener -> listener.accept(event));
-  }
-
-  @Override
   public AllocatorLease lease() {
     return lease;
   }
@@ -138,7 +133,10 @@ final class SimulatedApi implements KubernetesApi {
     return "";
   }
 
-  // The model has neither status objects nor BGP.
+  // The model has no events, status objects or BGP.
+
+  @Override
+  public void publish(Event event) {}
 
   @Override
   public void reportConfiguration(ConfigurationReport report) {}
