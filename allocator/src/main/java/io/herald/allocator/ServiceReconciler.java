@@ -6,6 +6,7 @@ import io.herald.allocator.allocation.AllocationState;
 import io.herald.allocator.allocation.AllocationState.WriteResult;
 import io.herald.allocator.allocation.ClaimBook;
 import io.herald.allocator.allocation.IncrementalAllocation;
+import io.herald.allocator.allocation.OutgoingAddresses;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.report.FailedWrites;
@@ -230,8 +231,13 @@ final class ServiceReconciler {
           .forEach(writeStatus);
     }
     usage = pass.mayAllocate() ? ledger : allocation.state().withAddressesInStatus(snapshot);
-    return new Allocated(
-        allocation, allocation.withForeign(allocation.addressesInStatus(snapshot)));
+    Map<ServiceKey, List<IpAddress>> own =
+        OutgoingAddresses.addTo(
+            allocation.addressesInStatus(snapshot),
+            allocation.state().pendingWrites(),
+            pass.planner().plan(),
+            pass.allocationSettings().quarantined().keySet());
+    return new Allocated(allocation, allocation.withForeign(own));
   }
 
   /**

@@ -4,6 +4,7 @@ import static io.herald.speaker.simulation.VirtualTime.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.speaker.simulation.Machine;
 import io.herald.speaker.simulation.World;
 import io.herald.speaker.simulation.traffic.Clients;
@@ -135,6 +136,26 @@ class SimulatedAllocationTest {
     assertThat(world.machines)
         .filteredOn(machine -> machine.answers(service.address))
         .containsExactly(world.machines.get(1));
+  }
+
+  @Test
+  void writesAreRefused_serviceAsksForAnotherAddress_keepsTheOldOneUntilItIsWritten() {
+    LoadBalancer service = addService();
+    world.run(10_000 * MS);
+    IpAddress old = service.address;
+    kubernetes.api.refusesWrites = true;
+
+    service.annotations.put(ServiceAnnotation.LOAD_BALANCER_IPS.key(), "192.168.1.250");
+    service.publish();
+    world.run(20_000 * MS);
+    assertThat(world.machines).filteredOn(machine -> machine.answers(old)).hasSize(1);
+
+    kubernetes.api.refusesWrites = false;
+    world.run(10_000 * MS);
+    assertThat(service.address).hasToString("192.168.1.250");
+    assertThat(world.machines)
+        .noneMatch(machine -> machine.answers(old))
+        .anyMatch(machine -> machine.answers(service.address));
   }
 
   private LoadBalancer addService() {
