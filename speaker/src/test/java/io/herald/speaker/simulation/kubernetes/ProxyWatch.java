@@ -50,6 +50,7 @@ public final class ProxyWatch {
   private final Map<LoadBalancer, Rules> written = new LinkedHashMap<>();
   private final List<Consumer<Rules>> listeners = new ArrayList<>();
   private boolean started = true;
+  private boolean hasRules = true;
 
   ProxyWatch(Kubernetes cluster, ClusterNode node) {
     this.cluster = cluster;
@@ -67,9 +68,14 @@ public final class ProxyWatch {
     listeners.add(listener);
   }
 
-  /** Returns whether kube-proxy runs, and has written all rules since the node booted. */
+  /** Returns whether kube-proxy runs, and has written all rules since it started. */
   public boolean isHealthy() {
     return started && !stopped;
+  }
+
+  /** Returns whether kube-proxy has written its rules since the node booted. */
+  public boolean hasRules() {
+    return hasRules;
   }
 
   void setStopped(boolean next) {
@@ -77,6 +83,12 @@ public final class ProxyWatch {
       cluster.world.note(node.name, next ? "stops its kube-proxy" : "starts its kube-proxy");
       stopped = next;
       stoppedAt = next ? cluster.world.now : stoppedAt;
+      // A new kube-proxy lists the Services, and is healthy once it has written their rules.
+      started = false;
+      watch.clear();
+      if (!next) {
+        watch.send(this::list);
+      }
     }
   }
 
@@ -106,6 +118,7 @@ public final class ProxyWatch {
     stopped = false;
     watch.clear();
     written.clear();
+    hasRules = false;
   }
 
   void booted() {
@@ -113,7 +126,11 @@ public final class ProxyWatch {
   }
 
   private void list() {
+    hasRules = true;
     started = true;
+    List.copyOf(written.keySet()).stream()
+        .filter(service -> service.deleted)
+        .forEach(service -> write(service.rules()));
     cluster.services.forEach(service -> write(service.rules()));
   }
 }

@@ -110,7 +110,7 @@ final class KubeProxy {
 
   /** Returns whether kube-proxy has written its rules since the node booted. */
   boolean hasRules() {
-    return node.proxy.isHealthy() || node.proxy.stopped;
+    return node.proxy.hasRules();
   }
 
   void clear() {
