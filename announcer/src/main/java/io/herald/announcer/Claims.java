@@ -114,14 +114,14 @@ final class Claims {
     if (claim.node().equals(context.node())) {
       return;
     }
-    tracker.recordClaim(claim);
+    Claim theirs = tracker.recordClaim(claim);
     if (tracker.own().announcedAddress(address).isPresent()) {
       reconciliation.reconcile(address);
     }
     tracker
         .own()
         .claim(address)
-        .filter(mine -> ClaimOrder.outranks(mine, claim))
+        .filter(mine -> ClaimOrder.outranks(mine, theirs))
         .ifPresent(mine -> reassert(mine, claim.node(), viaHeartbeat));
   }
 
