@@ -62,6 +62,7 @@ final class FailureProof {
   private int unexplainedFailures;
 
   private boolean cannotConnect;
+  private boolean apiServerDown;
   private OptionalLong suspectedSince = OptionalLong.empty();
   private OptionalLong confirmedSince = OptionalLong.empty();
   private boolean failed;
@@ -105,6 +106,14 @@ final class FailureProof {
   }
 
   /**
+   * Records whether the API server seems to have gone down after the suspicion began. This node's
+   * own connections and probes then fail too, which confirms nothing.
+   */
+  void setApiServerDown(boolean down) {
+    apiServerDown = down;
+  }
+
+  /**
    * Decides again. A node that has failed stays so until the suspicion ends.
    *
    * @param suspected whether the other speakers' probes through this node go unanswered
@@ -114,7 +123,8 @@ final class FailureProof {
     recordRings(topology, now);
     suspectedSince = since(suspectedSince, suspected, now);
     cannotConnect &= suspected;
-    confirmedSince = since(confirmedSince, suspected && (cannotConnect || linkSilent), now);
+    confirmedSince =
+        since(confirmedSince, suspected && !apiServerDown && (cannotConnect || linkSilent), now);
     if (!suspected || failed) {
       failed = suspected;
     } else if (confirmedSince.isPresent()) {

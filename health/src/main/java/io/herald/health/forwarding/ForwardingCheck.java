@@ -124,6 +124,7 @@ public final class ForwardingCheck {
   private void conclude(long now) {
     verdict.conclude(now);
     boolean suspected = verdict.failure().isPresent();
+    proof.setApiServerDown(verdict.hasLostReference());
     proof.update(topology, suspected, suspected && findings.hasSilentLink(), now);
   }
 

@@ -334,6 +334,30 @@ final class OwnVerdict {
   }
 
   /**
+   * Returns whether the API server's Service has since stopped answering through the reference too,
+   * for all other speakers that probe this node. The API server itself is then probably down.
+   */
+  boolean hasLostReference() {
+    return verdicts.entrySet().stream()
+        .filter(entry -> probedSince.containsKey(entry.getKey()))
+        .anyMatch(entry -> isSilentThrough(entry.getValue().reference(), entry.getKey()));
+  }
+
+  private boolean isSilentThrough(String node, Subject subject) {
+    List<String> others = probers(subject).stream().filter(other -> !other.equals(node)).toList();
+    return !others.isEmpty()
+        && others.stream()
+            .allMatch(
+                prober ->
+                    topology
+                        .findingsOf(prober)
+                        .anyMatch(
+                            path ->
+                                path.node().equals(node)
+                                    && path.address().equals(subject.address())));
+  }
+
+  /**
    * Returns the addresses that this node owns and whose Services have stopped answering through it.
    * Each maps to another node through which the Service does answer.
    */

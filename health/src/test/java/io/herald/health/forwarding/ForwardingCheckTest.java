@@ -395,6 +395,19 @@ class ForwardingCheckTest {
       assertThat(lan.run(10).everFailed).isEmpty();
     }
 
+    @Test
+    void apiServerGoesDownWhileANodeIsSuspected_thatProvesNothing() {
+      SimulatedLan lan = new SimulatedLan(3, 1, Duration.ofSeconds(5)).services().run(20);
+      lan.network = dropsThrough("n1");
+      for (int step = 0; step < 100 && lan.result("n1") == Result.WORKS; step++) {
+        lan.run(0.1);
+      }
+      assertThat(lan.run(1).result("n1")).isEqualTo(Result.UNKNOWN);
+      lan.network = SILENT;
+
+      assertThat(lan.run(30).everFailed).isEmpty();
+    }
+
     /**
      * The kernel of the API server's node refuses the probes, and the other nodes forward that
      * refusal.

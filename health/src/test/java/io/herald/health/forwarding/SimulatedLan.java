@@ -92,7 +92,7 @@ final class SimulatedLan {
               this::send,
               syn -> {},
               this::clientAnswers,
-              Duration.ZERO,
+              proofTime,
               random.nextInt(),
               now);
       reported = bareReport(name);
@@ -211,11 +211,17 @@ final class SimulatedLan {
   private Plan plan = Plan.EMPTY;
   private List<ProbeTarget> targets = List.of();
   private final Map<IpAddress, Long> lastClients = new HashMap<>();
+  private final Duration proofTime;
   private int nextEvent;
   private long now;
 
   /** Starts the speakers. "n1" announces one witness of each IP family, with policy Cluster. */
   SimulatedLan(int nodes, long seed) {
+    this(nodes, seed, Duration.ZERO);
+  }
+
+  SimulatedLan(int nodes, long seed, Duration proofTime) {
+    this.proofTime = proofTime;
     random = new Random(seed);
     for (int i = 1; i <= nodes; i++) {
       names.add("n" + i);
