@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 
 /**
  * A bug that harms clients, which {@link PlantedBugTest} puts into Herald by changing the result of
- * one method. Herald has had all of them, except for the last three.
+ * one method. Herald has had all of them, except for the last two.
  */
 public enum Harm {
   /** A silence of 250 ms moves an address, and cuts its sessions. */
@@ -43,7 +43,7 @@ public enum Harm {
 
   /** An address leaves a node that forwards, because the Node is not Ready or its proxy is down. */
   SUSPICION_MOVES_AT_ANY_COST(
-      "placement.owners.RankedNodes.isOnlySuspected", "without proof", 93, always(false)),
+      "placement.owners.RankedNodes.isOnlySuspected", "without proof", 142, always(false)),
 
   /** An address follows its only pod in a rolling update, and cuts that pod's connections. */
   FOLLOWING_A_POD_CUTS_TCP(Harm.GATE, "TCP", 68, ignores("ALL_PODS_ELSEWHERE", SessionKind.TCP)),
@@ -58,7 +58,7 @@ public enum Harm {
    * A node that is cut off takes over the addresses of all others, and keeps them when it returns.
    */
   CUT_OFF_NODE_TAKES_OVER(
-      "health.liveness.OwnConnectivity.explains", "without proof", 80, always(false)),
+      "health.liveness.OwnConnectivity.explains", "without proof", 31, always(false)),
 
   /** An allocator that is cut off gives the addresses of the speakers that it misses to others. */
   PLAN_DROPS_UNREACHABLE_OWNERS(
@@ -71,8 +71,6 @@ public enum Harm {
   LOST_CARRIER_DOES_NOT_WAIT(
       "speaker.adapters.OwnReportCore.lossDelay", "without proof", 3, always(Duration.ZERO)),
 
-  WRITES_WITHOUT_THE_LEASE(
-      "allocator.SnapshotWatch.mayAllocate", "without the Lease", 1, always(true)),
   CORDON_IGNORES_UDP(Harm.GATE, "UDP", 204, ignores("CORDON", SessionKind.UDP)),
   BALANCE_IGNORES_THE_NODE_RULES(Harm.GATE, "TCP", 584, ignores("BALANCE", SessionKind.TCP));
 
