@@ -114,14 +114,14 @@ final class Claims {
     if (claim.node().equals(context.node())) {
       return;
     }
-    Claim theirs = tracker.recordClaim(claim);
+    tracker.recordClaim(claim);
     if (tracker.own().announcedAddress(address).isPresent()) {
       reconciliation.reconcile(address);
     }
     tracker
         .own()
         .claim(address)
-        .filter(mine -> ClaimOrder.outranks(mine, theirs))
+        .filter(mine -> ClaimOrder.outranks(mine, claim))
         .ifPresent(mine -> reassert(mine, claim.node(), viaHeartbeat));
   }
 

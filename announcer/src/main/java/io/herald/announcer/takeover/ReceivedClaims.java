@@ -30,9 +30,6 @@ final class ReceivedClaims {
    */
   private static final Duration MAX_PLAN_DELAY = Duration.ofSeconds(10);
 
-  /** How long a message that has waited in the Akka cluster for a partition to end may be late. */
-  private static final Duration MAX_MESSAGE_DELAY = Duration.ofSeconds(5);
-
   private record Received(Claim claim, long at) {}
 
   private final LongSupplier nanoTime;
@@ -40,9 +37,6 @@ final class ReceivedClaims {
 
   /** The last claims of the nodes that have an outage, and so cannot repeat them. */
   private final Map<IpAddress, Claim> suspended = new HashMap<>();
-
-  /** The last claim in doubt for each address that this node announces too. */
-  private final Map<IpAddress, Received> doubted = new HashMap<>();
 
   ReceivedClaims(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -62,24 +56,6 @@ final class ReceivedClaims {
       suspended.remove(claim.address());
       claims.put(claim.address(), new Received(claim, nanoTime.getAsLong()));
     }
-  }
-
-  /**
-   * Returns a competitor's claim, marked as in doubt if it has just arrived with that mark. A node
-   * that is cut off sends its first copy before it knows that, and that copy can arrive last, when
-   * its node has already yielded.
-   */
-  Claim withKnownDoubt(Claim claim) {
-    long now = nanoTime.getAsLong();
-    if (claim.inDoubt()) {
-      doubted.put(claim.address(), new Received(claim, now));
-    }
-    Received known = doubted.get(claim.address());
-    return known != null
-            && known.claim().equals(claim.markedInDoubt(true))
-            && now - known.at() < MAX_MESSAGE_DELAY.toNanos()
-        ? known.claim()
-        : claim;
   }
 
   /** Sets the claims of a node whose speaker has gone down aside; see {@link #suspended}. */
@@ -103,9 +79,6 @@ final class ReceivedClaims {
   }
 
   void removeObsolete(Plan plan) {
-    doubted
-        .values()
-        .removeIf(received -> nanoTime.getAsLong() - received.at() >= MAX_MESSAGE_DELAY.toNanos());
     claims.values().removeIf(received -> isObsolete(received.claim(), plan));
     suspended.values().removeIf(claim -> isObsolete(claim, plan));
   }

@@ -187,16 +187,12 @@ public final class SituationTracker {
   /**
    * Records another node's message that it announces an address. If this node or a third one
    * outranks the sender, only the epoch is kept, because the sender will yield.
-   *
-   * @return the claim as it counts, which may be in doubt although this copy does not say so
    */
-  public Claim recordClaim(Claim received) {
-    IpAddress address = received.address();
-    Claim claim = own.claim(address).isPresent() ? competitors.withKnownDoubt(received) : received;
+  public void recordClaim(Claim claim) {
+    IpAddress address = claim.address();
     noteFact(address);
     epochs.recordClaim(claim);
     competitors.record(claim, own.claim(address));
-    return claim;
   }
 
   /**

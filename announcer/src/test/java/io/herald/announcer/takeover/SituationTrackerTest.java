@@ -292,23 +292,6 @@ class SituationTrackerTest {
     assertThat(tracker.own().provisional()).containsExactly(OWN.markedInDoubt(true));
   }
 
-  /**
-   * Node c has sent its first copy before it noticed that it was cut off, and has yielded since.
-   */
-  @Test
-  void delayedCopyOfADoubtfulClaim_isDoubtedToo_forAWhile() {
-    started(OWN);
-    Claim early = new Claim(VIP, "c", 5, true);
-    tracker.recordClaim(early.markedInDoubt(true));
-
-    tracker.recordClaim(early);
-    assertThat(decision()).isNotInstanceOf(Decision.StopAnswering.class);
-
-    pass(Duration.ofSeconds(5));
-    tracker.recordClaim(early);
-    assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
-  }
-
   @Test
   void doubtfulClaimOfAnotherNode_winsOnlyAgainstADoubtfulClaim() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
