@@ -76,7 +76,7 @@ class AllocatorReplacementTest {
 
     now.addAndGet(AllocatorHealth.HEARTBEAT_TIMEOUT.plusSeconds(1).toNanos());
 
-    await().atMost(Duration.ofSeconds(29)).until(() -> second.plan().assignments().size() == 2);
+    await().until(() -> second.plan().assignments().size() == 2);
     assertThat(server.holder()).extracting(holder -> holder.node).isEqualTo("n2");
     assertThat(server.ingress("web")).containsExactly(FIRST);
     assertThat(replicatesTables(first)).as("its tables would replace the new ones").isFalse();

@@ -30,7 +30,7 @@ final class ConnectionTable {
   final class Entry {
     final IpAddress pod;
 
-    /** See {@link Socket#source}. */
+    /** See {@link PodSocket#source}. */
     final int source;
 
     /** The Service whose node port the entry leads to, if it is a twin's. It never expires then. */

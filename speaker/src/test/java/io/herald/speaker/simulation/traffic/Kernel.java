@@ -215,7 +215,7 @@ public final class Kernel {
     if (pod == null) {
       return Reply.NONE;
     }
-    Socket socket = new Socket(pod, pod.process, source);
+    PodSocket socket = new PodSocket(pod, pod.process, source);
     if (!pod.running || (packet.socket() != null && !packet.socket().equals(socket))) {
       return Reply.RESET;
     } else if (pod.node.machine.runsProcesses()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param socket the socket that has the packet's connection, or null for a datagram and for the
  *     first packet of a connection
  */
-record Packet(int protocol, TcpConnection tuple, @Nullable Socket socket) {
+record Packet(int protocol, TcpConnection tuple, @Nullable PodSocket socket) {
   static final int SCTP = 132;
 
   static int protocolOf(ServicePort port) {

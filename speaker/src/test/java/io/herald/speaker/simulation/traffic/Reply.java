@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the machine that has sent the packet on to the pod
  * @param socket the socket that has answered
  */
-record Reply(Kind kind, @Nullable Machine node, @Nullable Socket socket) {
+record Reply(Kind kind, @Nullable Machine node, @Nullable PodSocket socket) {
   static final Reply NONE = new Reply(Kind.NONE, null, null);
   static final Reply RESET = new Reply(Kind.RESET, null, null);
 

@@ -46,7 +46,7 @@ public final class Session {
 
   final Kind kind;
   final PortClients clients;
-  final Socket socket;
+  final PodSocket socket;
   final long openedAt;
 
   /** The node that has the session's conntrack entry or affinity. */

@@ -9,7 +9,7 @@ import io.herald.speaker.simulation.kubernetes.Pod;
  * @param source the address and port from which the pod sees the packets come. It is 0 for the
  *     client's own, and each masqueraded conntrack entry has another number
  */
-record Socket(Pod pod, int process, int source) {
+record PodSocket(Pod pod, int process, int source) {
   boolean isOpen() {
     return pod.running && pod.process == process;
   }
