@@ -46,6 +46,7 @@ class HistoriesTest {
   }
 
   @Test
+  @Tag("scale")
   void sameSeed_sameHistory() {
     assertThat(outcomeOf(new History(2))).isEqualTo(outcomeOf(new History(2)));
   }

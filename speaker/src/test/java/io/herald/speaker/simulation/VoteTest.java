@@ -86,8 +86,14 @@ class VoteTest {
     assertThat(verdicts).isPositive();
   }
 
+  @Test
+  void oneOfThreeSpeakers_neverFindsANodeDead_andEveryVerdictIsRevoked() {
+    checkPartitions(3, 0, verdict -> verdict.speakers() > 1);
+  }
+
+  @Tag("scale")
   @ParameterizedTest
-  @CsvSource({"3, 0", "4, 0", "5, 0", "8, 0", "4, 3"})
+  @CsvSource({"4, 0", "5, 0", "8, 0", "4, 3"})
   void minorityOfSpeakers_neverFindsANodeDead_andEveryVerdictIsRevoked(int speakers, int others) {
     checkPartitions(speakers, others, verdict -> 2 * verdict.speakers() > speakers);
   }
@@ -97,6 +103,7 @@ class VoteTest {
     checkPartitions(2, 0, Verdict::hasRouter);
   }
 
+  @Tag("scale")
   @ParameterizedTest
   @CsvSource({"1, 4", "2, 3", "3, 6"})
   void minorityOfNodes_neverFindsNodesDeadOnceItHasProbedThem(int speakers, int others) {
