@@ -74,7 +74,6 @@ class SimulationTest {
         "DEAD_NODE_COUNTS_AS_UP",
         "TAKEOVER_KEEPS_EPOCH",
         "CARRIER_IS_NOT_REPORTED",
-        "LEASE_IGNORED",
         "NEW_TERM_REVIVES_FIRST_PLAN",
         "RESTART_CLEARS_THE_WIRE"
       })
@@ -88,6 +87,32 @@ class SimulationTest {
             })
         .withMessageContaining("seed")
         .withMessageContaining("nodes, at");
+  }
+
+  @Test
+  @Tag("scale")
+  void formerHolderOfTheLease_goesOnWriting_isDetected() {
+    writeAfterLosingTheLease(Bug.NONE);
+    assertThatExceptionOfType(Violation.class)
+        .isThrownBy(() -> writeAfterLosingTheLease(Bug.LEASE_IGNORED))
+        .withMessageContaining("under the Lease");
+  }
+
+  /** Silences each node in turn, and adds a Service when it reaches only the API server again. */
+  private static void writeAfterLosingTheLease(Bug bug) {
+    World world = new World(1, 2, 1, bug);
+    Kubernetes kubernetes = world.kubernetes;
+    world.run(SETTLED);
+    for (Machine victim : world.machines) {
+      world.split(machine -> machine == victim ? 1 : 0);
+      victim.silent(true);
+      world.run(30_000 * World.MS);
+      victim.silent(false);
+      kubernetes.expose(kubernetes.deployments.get(0), List.of(LoadBalancer.HTTP), any -> {});
+      world.run(8_000 * World.MS);
+      world.split(machine -> 0);
+      world.run(20_000 * World.MS);
+    }
   }
 
   /**
