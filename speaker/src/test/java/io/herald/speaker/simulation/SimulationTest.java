@@ -98,7 +98,7 @@ class SimulationTest {
         .withMessageContaining("under the Lease");
   }
 
-  /** Silences each node in turn, and adds a Service when it reaches only the API server again. */
+  /** Silences each node in turn, and adds Services when it reaches only the API server again. */
   private static void writeAfterLosingTheLease(Bug bug) {
     World world = new World(1, 2, 1, bug);
     Kubernetes kubernetes = world.kubernetes;
@@ -108,8 +108,10 @@ class SimulationTest {
       victim.silent(true);
       world.run(30_000 * World.MS);
       victim.silent(false);
-      kubernetes.expose(kubernetes.deployments.get(0), List.of(LoadBalancer.HTTP), any -> {});
-      world.run(8_000 * World.MS);
+      for (int i = 0; i < 8; i++) {
+        kubernetes.expose(kubernetes.deployments.get(0), List.of(LoadBalancer.HTTP), any -> {});
+        world.run(2_000 * World.MS);
+      }
       world.split(machine -> 0);
       world.run(20_000 * World.MS);
     }
