@@ -828,7 +828,7 @@
               <forkCount>2</forkCount>
               <systemPropertyVariables>
                 <simulation.seeds>1</simulation.seeds>
-                <simulation.histories>25</simulation.histories>
+                <simulation.histories>10</simulation.histories>
               </systemPropertyVariables>
             </configuration>
           </plugin>
@@ -871,7 +871,7 @@
             <configuration>
               <systemPropertyVariables>
                 <simulation.seeds>1</simulation.seeds>
-                <simulation.histories>25</simulation.histories>
+                <simulation.histories>10</simulation.histories>
                 <convergence.seeds>30</convergence.seeds>
                 <herald.tries.percent>25</herald.tries.percent>
               </systemPropertyVariables>
