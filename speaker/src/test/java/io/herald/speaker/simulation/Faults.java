@@ -77,15 +77,16 @@ final class Faults {
       case CRASH -> crash(victim);
       case REJOIN -> victim.rejoin();
       case CARRIER_LOSS ->
-          during(victim, Outage.Kind.NO_CARRIER, millis(100, 12_000), on -> victim.carrier(!on));
+          during(
+              victim, FaultPeriod.Kind.NO_CARRIER, millis(100, 12_000), on -> victim.carrier(!on));
       case NO_FORWARDING ->
           during(
               victim,
-              Outage.Kind.NOT_FORWARDING,
+              FaultPeriod.Kind.NOT_FORWARDING,
               millis(1000, 30_000),
               on -> victim.forwarding(!on));
       case DROPPED_PROBES ->
-          during(victim, Outage.Kind.DROPS_PROBES, millis(5000, 30_000), victim::dropProbes);
+          during(victim, FaultPeriod.Kind.DROPS_PROBES, millis(5000, 30_000), victim::dropProbes);
       case LOST_FRAMES ->
           during("frames are lost", millis(2000, 15_000), on -> world.loss = on ? 0.07 : 0);
       case PARTITION -> partition(victim, millis(300, 15_000));
@@ -114,7 +115,7 @@ final class Faults {
   }
 
   private void silence(Machine victim, long duration) {
-    during(victim, Outage.Kind.SILENT, duration, victim::silent);
+    during(victim, FaultPeriod.Kind.SILENT, duration, victim::silent);
   }
 
   private void silences(Machine victim, int count, long duration, long gap) {
@@ -177,7 +178,7 @@ final class Faults {
 
   /** Cuts some machines off from the others. With two networks, the LAN may stay whole. */
   private void partition(Machine victim, long duration) {
-    if (world.machines.stream().anyMatch(machine -> machine.has(Outage.Kind.CUT))) {
+    if (world.machines.stream().anyMatch(machine -> machine.has(FaultPeriod.Kind.CUT))) {
       return;
     }
     List<Machine> apart = world.machines.stream().filter(it -> it == victim || oneIn(4)).toList();
@@ -195,7 +196,8 @@ final class Faults {
     }
   }
 
-  private void during(Machine victim, Outage.Kind fault, long duration, Consumer<Boolean> setting) {
+  private void during(
+      Machine victim, FaultPeriod.Kind fault, long duration, Consumer<Boolean> setting) {
     if (!victim.has(fault)) {
       during(victim + " is " + fault, duration, setting);
     }

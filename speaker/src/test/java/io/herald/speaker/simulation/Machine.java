@@ -76,8 +76,8 @@ public final class Machine {
   /** The number of boots since the first one. */
   public int boots;
 
-  private final List<Outage> outages = new ArrayList<>();
-  private final Set<Outage.Kind> faults = EnumSet.noneOf(Outage.Kind.class);
+  private final List<FaultPeriod> outages = new ArrayList<>();
+  private final Set<FaultPeriod.Kind> faults = EnumSet.noneOf(FaultPeriod.Kind.class);
 
   /** The boot in which a process last wrote its state folder, which is in memory. */
   private int storedInBoot;
@@ -101,7 +101,7 @@ public final class Machine {
       powered = true;
       forwardsFrom = world.now + BOOT;
       boots++;
-      record(Outage.Kind.OFF, false);
+      record(FaultPeriod.Kind.OFF, false);
       world.publish(observer -> observer.booted(this));
     }
   }
@@ -116,7 +116,7 @@ public final class Machine {
     boot();
     running = true;
     storedInBoot = boots;
-    record(Outage.Kind.NO_SPEAKER, false);
+    record(FaultPeriod.Kind.NO_SPEAKER, false);
     pausedUntil = Long.MIN_VALUE;
     catchesUp = false;
     backlog.clear();
@@ -178,7 +178,7 @@ public final class Machine {
     boolean ran = running;
     running = false;
     backlog.clear();
-    record(Outage.Kind.NO_SPEAKER, true);
+    record(FaultPeriod.Kind.NO_SPEAKER, true);
     if (ran) {
       world.publish(observer -> observer.processStopped(this));
     }
@@ -188,63 +188,65 @@ public final class Machine {
     kill();
     if (powered) {
       powered = false;
-      record(Outage.Kind.OFF, true);
-      record(Outage.Kind.HUNG, false);
-      record(Outage.Kind.NOT_FORWARDING, false);
+      record(FaultPeriod.Kind.OFF, true);
+      record(FaultPeriod.Kind.HUNG, false);
+      record(FaultPeriod.Kind.NOT_FORWARDING, false);
       world.publish(observer -> observer.poweredOff(this));
     }
   }
 
   /** Makes the network drop all frames from and to this machine, or pass them again. */
   public void silent(boolean on) {
-    record(Outage.Kind.SILENT, on);
+    record(FaultPeriod.Kind.SILENT, on);
   }
 
   /** Stops all processes for a while. The kernel keeps running. */
   public void hang(long nanos) {
-    if (powered && !has(Outage.Kind.HUNG)) {
-      record(Outage.Kind.HUNG, true);
-      inKernel(nanos, () -> record(Outage.Kind.HUNG, false));
+    if (powered && !has(FaultPeriod.Kind.HUNG)) {
+      record(FaultPeriod.Kind.HUNG, true);
+      inKernel(nanos, () -> record(FaultPeriod.Kind.HUNG, false));
       pause(nanos);
     }
   }
 
   /** Turns the kernel's forwarding on or off. A boot turns it on. */
   public void forwarding(boolean on) {
-    record(Outage.Kind.NOT_FORWARDING, !on);
+    record(FaultPeriod.Kind.NOT_FORWARDING, !on);
   }
 
   public void dropProbes(boolean on) {
-    record(Outage.Kind.DROPS_PROBES, on);
+    record(FaultPeriod.Kind.DROPS_PROBES, on);
   }
 
-  public boolean has(Outage.Kind fault) {
+  public boolean has(FaultPeriod.Kind fault) {
     return faults.contains(fault);
   }
 
   /** Returns whether the machine can exchange frames with other machines. */
   public boolean isOnline() {
-    return powered && !has(Outage.Kind.SILENT) && (carrier || world.twoNetworks);
+    return powered && !has(FaultPeriod.Kind.SILENT) && (carrier || world.twoNetworks);
   }
 
   /** Returns whether the kubelet, kube-proxy and the pods get to run. */
   public boolean runsProcesses() {
-    return powered && !has(Outage.Kind.HUNG);
+    return powered && !has(FaultPeriod.Kind.HUNG);
   }
 
   /** Returns all faults that this machine has had, ordered by their start. */
-  public List<Outage> outages() {
+  public List<FaultPeriod> outages() {
     return Collections.unmodifiableList(outages);
   }
 
-  void record(Outage.Kind kind, boolean begins) {
+  void record(FaultPeriod.Kind kind, boolean begins) {
     if (begins ? faults.add(kind) : faults.remove(kind)) {
       if (begins) {
-        outages.add(new Outage(kind, world.now, Outage.LASTING));
+        outages.add(new FaultPeriod(kind, world.now, FaultPeriod.LASTING));
       } else {
         outages.replaceAll(
             old ->
-                old.kind() == kind && old.lasts() ? new Outage(kind, old.from(), world.now) : old);
+                old.kind() == kind && old.lasts()
+                    ? new FaultPeriod(kind, old.from(), world.now)
+                    : old);
       }
       world.publish(observer -> observer.faultChanged(this, kind));
     }
@@ -264,13 +266,13 @@ public final class Machine {
 
   public void pause(long nanos) {
     pausedUntil = Math.max(pausedUntil, world.now + nanos);
-    record(Outage.Kind.NO_SPEAKER, true);
+    record(FaultPeriod.Kind.NO_SPEAKER, true);
     long process = incarnation;
     world.at(
         pausedUntil,
         () -> {
           if (running && incarnation == process && !paused()) {
-            record(Outage.Kind.NO_SPEAKER, false);
+            record(FaultPeriod.Kind.NO_SPEAKER, false);
             if (nanos > STALL) {
               speaker.silence();
             }
@@ -329,7 +331,7 @@ public final class Machine {
       return;
     }
     carrier = on;
-    record(Outage.Kind.NO_CARRIER, !on);
+    record(FaultPeriod.Kind.NO_CARRIER, !on);
     whenAwake(
         () -> {
           if (running) {

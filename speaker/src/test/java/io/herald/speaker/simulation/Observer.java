@@ -15,7 +15,7 @@ public interface Observer {
   default void poweredOff(Machine machine) {}
 
   /** A fault has begun or ended; {@link Machine#has} tells which. */
-  default void faultChanged(Machine machine, Outage.Kind kind) {}
+  default void faultChanged(Machine machine, FaultPeriod.Kind kind) {}
 
   /** A speaker's process has started. Its first actor system follows at once. */
   default void processStarted(Machine machine) {}

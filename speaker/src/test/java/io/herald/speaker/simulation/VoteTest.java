@@ -57,7 +57,7 @@ class VoteTest {
       Machine own = speaker.machine;
       Set<String> before = dead.getOrDefault(own, Set.of());
       dead.put(own, nodes);
-      if (!before.containsAll(nodes) && own.has(Outage.Kind.CUT)) {
+      if (!before.containsAll(nodes) && own.has(FaultPeriod.Kind.CUT)) {
         List<Machine> side = world.machines.stream().filter(it -> it.side == own.side).toList();
         long speakers = side.stream().filter(it -> it.running).count();
         verdicts.add(new Verdict(speakers, side.size(), own.side == 0, world.now - splitAt));

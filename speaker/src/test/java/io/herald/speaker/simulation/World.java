@@ -157,7 +157,7 @@ public final class World extends VirtualTime {
     cut[from][to] = isCut;
     lanCut[from][to] = isCut;
     for (int end : new int[] {from, to}) {
-      machines.get(end).record(Outage.Kind.CUT, isCut || hasCut(end));
+      machines.get(end).record(FaultPeriod.Kind.CUT, isCut || hasCut(end));
     }
   }
 

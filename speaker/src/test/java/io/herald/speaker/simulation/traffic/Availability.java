@@ -2,8 +2,8 @@ package io.herald.speaker.simulation.traffic;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
+import io.herald.speaker.simulation.FaultPeriod;
 import io.herald.speaker.simulation.Machine;
-import io.herald.speaker.simulation.Outage;
 import io.herald.speaker.simulation.World;
 import io.herald.speaker.simulation.kubernetes.ClusterNode;
 import io.herald.speaker.simulation.kubernetes.ProxyWatch;
@@ -45,7 +45,6 @@ final class Availability {
 
   private @Nullable Machine lastTarget;
   private boolean targetFailed;
-  private long joinedAt = Long.MIN_VALUE / 2;
   private long checkedAt;
   private long brokenAt;
 
@@ -68,11 +67,7 @@ final class Availability {
     boolean startsOver = target != null && (target == lastTarget ? targetFailed && !fails : fails);
     lastTarget = target == null ? lastTarget : target;
     targetFailed = fails;
-    if (startsOver
-        || clients.works()
-        || waitsForProxy()
-        || escapesTheCheck()
-        || waitsForNewSpeaker()) {
+    if (startsOver || clients.works() || waitsForProxy()) {
       Arrays.fill(betterSince, world.now);
       return Optional.empty();
     }
@@ -124,33 +119,6 @@ final class Availability {
     return proxy.stopped && world.now - proxy.stoppedAt < Reasons.DEAD_PROXY + NOTICING;
   }
 
-  /**
-   * Returns whether a forward chain drops the packets on the node of the API server. Its own kernel
-   * then answers the probes of the forwarding check, which {@code docs/limits.md} lists as a limit.
-   */
-  private boolean escapesTheCheck() {
-    ClusterNode host = world.kubernetes.api.host;
-    return host != null
-        && host.machine == lastTarget
-        && world.reachesClients(lastTarget)
-        && world.traffic.kernel(lastTarget).dropsInForwardChain();
-  }
-
-  /**
-   * Returns whether a speaker has joined during the node's silence. It may be the first standby,
-   * and learns of a silence that it has not seen begin only from Akka's failure detector.
-   */
-  private boolean waitsForNewSpeaker() {
-    if (lastTarget == null || lastTarget.isOnline()) {
-      return false;
-    }
-    for (Machine machine : world.machines) {
-      joinedAt =
-          machine != lastTarget && machine.running && !machine.isMember() ? world.now : joinedAt;
-    }
-    return world.now - joinedAt < Proof.AT_ONCE;
-  }
-
   private boolean isAnythingBroken() {
     for (ClusterNode node : world.kubernetes.nodes) {
       if (node.registered && (!isSettled(node.machine) || !node.proxy.isHealthy())) {
@@ -185,9 +153,9 @@ final class Availability {
 
   /** Returns whether a machine has no fault, and has had time to rejoin after its last one. */
   private boolean isSettled(Machine machine) {
-    for (Outage outage : machine.outages()) {
+    for (FaultPeriod outage : machine.outages()) {
       boolean rejoins = outage.until() - outage.from() > Proof.AT_ONCE;
-      if (outage.kind() != Outage.Kind.DROPS_PROBES
+      if (outage.kind() != FaultPeriod.Kind.DROPS_PROBES
           && outage.until() > world.now - (rejoins ? FORMING : 0)) {
         return false;
       }

@@ -8,8 +8,8 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.TcpConnection;
 import io.herald.model.plan.ProbeTarget;
+import io.herald.speaker.simulation.FaultPeriod;
 import io.herald.speaker.simulation.Machine;
-import io.herald.speaker.simulation.Outage;
 import io.herald.speaker.simulation.World;
 import io.herald.speaker.simulation.kubernetes.ApiServer;
 import io.herald.speaker.simulation.kubernetes.ClusterNode;
@@ -76,10 +76,6 @@ public final class Kernel {
     return forwards() || chainDrops ? Set.of() : Set.of(IpFamily.IPV4);
   }
 
-  boolean dropsInForwardChain() {
-    return !forwards() && chainDrops;
-  }
-
   /** Returns the speaker's view of the clients that arrive at this machine. */
   public ClientWatch clientWatch() {
     return clientWatch;
@@ -87,7 +83,7 @@ public final class Kernel {
 
   /** Returns the reply to a probe of the forwarding check that has arrived at this machine. */
   public Optional<ProbeWire.Reply> probe(ProbeWire.Syn syn) {
-    if (machine.has(Outage.Kind.DROPS_PROBES)) {
+    if (machine.has(FaultPeriod.Kind.DROPS_PROBES)) {
       return Optional.empty();
     }
     if (isApiServer(syn.address())) {
@@ -142,7 +138,7 @@ public final class Kernel {
   }
 
   private boolean forwards() {
-    return !machine.has(Outage.Kind.NOT_FORWARDING);
+    return !machine.has(FaultPeriod.Kind.NOT_FORWARDING);
   }
 
   /** Handles a packet that a client has sent to this machine's MAC address. */

@@ -2,8 +2,8 @@ package io.herald.speaker.simulation.traffic;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
+import io.herald.speaker.simulation.FaultPeriod;
 import io.herald.speaker.simulation.Machine;
-import io.herald.speaker.simulation.Outage;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -31,8 +31,8 @@ final class Proof {
    */
   private static final long RESOLUTION = 150 * MS;
 
-  private static final Set<Outage.Kind> FAILURES =
-      EnumSet.complementOf(EnumSet.of(Outage.Kind.DROPS_PROBES, Outage.Kind.NO_SPEAKER));
+  private static final Set<FaultPeriod.Kind> FAILURES =
+      EnumSet.complementOf(EnumSet.of(FaultPeriod.Kind.DROPS_PROBES, FaultPeriod.Kind.NO_SPEAKER));
 
   private record Period(long from, long until) {}
 
@@ -43,7 +43,7 @@ final class Proof {
    *
    * @param atOnce the duration that proves a single failure
    */
-  static boolean existed(List<Outage> outages, long atOnce, long from, long until) {
+  static boolean existed(List<FaultPeriod> outages, long atOnce, long from, long until) {
     List<Period> periods = failures(outages, until);
     for (Period period : periods) {
       if (period.until() >= from
@@ -56,9 +56,9 @@ final class Proof {
   }
 
   /** Returns the periods before {@code end} in which the machine had any failure. */
-  private static List<Period> failures(List<Outage> outages, long end) {
+  private static List<Period> failures(List<FaultPeriod> outages, long end) {
     List<Period> periods = new ArrayList<>();
-    for (Outage outage : outages) {
+    for (FaultPeriod outage : outages) {
       if (FAILURES.contains(outage.kind()) && outage.from() <= end) {
         Period next = new Period(outage.from(), Math.min(outage.until(), end));
         int last = periods.size() - 1;
@@ -80,7 +80,7 @@ final class Proof {
 
   /** Returns whether a machine has a failure now. */
   static boolean fails(Machine machine) {
-    for (Outage.Kind kind : FAILURES) {
+    for (FaultPeriod.Kind kind : FAILURES) {
       if (machine.has(kind)) {
         return true;
       }

@@ -3,7 +3,7 @@ package io.herald.speaker.simulation.traffic;
 import static io.herald.speaker.simulation.VirtualTime.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.speaker.simulation.Outage;
+import io.herald.speaker.simulation.FaultPeriod;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,12 +28,12 @@ class ProofTest {
           DROPS_PROBES 0 9000              | 0    | 9000 | false
           """)
   void failureAtOnce(String history, long from, long until, boolean proven) {
-    List<Outage> outages = new ArrayList<>();
+    List<FaultPeriod> outages = new ArrayList<>();
     for (String outage : history.split(", ", -1)) {
       String[] words = outage.split(" ", -1);
       outages.add(
-          new Outage(
-              Outage.Kind.valueOf(words[0]),
+          new FaultPeriod(
+              FaultPeriod.Kind.valueOf(words[0]),
               Long.parseLong(words[1]) * MS,
               Long.parseLong(words[2]) * MS));
     }
@@ -44,9 +44,9 @@ class ProofTest {
   @ParameterizedTest
   @CsvSource({"8, 4500, true", "6, 4500, false", "30, 12000, false"})
   void silencesOfFourSeconds_addUpWithinAMinute(int count, long period, boolean proven) {
-    List<Outage> outages = new ArrayList<>();
+    List<FaultPeriod> outages = new ArrayList<>();
     for (long from = 0; outages.size() < count; from += period * MS) {
-      outages.add(new Outage(Outage.Kind.SILENT, from, from + 4000 * MS));
+      outages.add(new FaultPeriod(FaultPeriod.Kind.SILENT, from, from + 4000 * MS));
     }
 
     assertThat(Proof.existed(outages, Proof.AT_ONCE, 0, Long.MAX_VALUE)).isEqualTo(proven);

@@ -39,8 +39,6 @@ final class Reasons {
     PROXY_DEAD,
     /** The policy is Local, and the node has no ready pod. */
     LACKS_POD,
-    /** The node is cordoned, and has no pod of the Service. */
-    EMPTIED,
     /** The operator has asked for the Service to be announced from this node. */
     PREFERRED,
     /** All pods of the Service are on nodes that have failed. This fact concerns no single node. */
@@ -89,14 +87,11 @@ final class Reasons {
   private void look(LoadBalancer service) {
     String preferred = service.annotations.get(ServiceAnnotation.PREFERRED_NODE.key());
     for (ClusterNode node : world.kubernetes.nodes) {
-      boolean hasPod = false;
       boolean hasReadyPod = false;
       for (Endpoint endpoint : service.endpoints()) {
-        hasPod |= endpoint.pod().node == node;
         hasReadyPod |= endpoint.pod().node == node && endpoint.ready();
       }
       record(Fact.LACKS_POD, node.machine, service, service.local && !hasReadyPod);
-      record(Fact.EMPTIED, node.machine, service, node.cordoned && !hasPod);
       record(Fact.PREFERRED, node.machine, service, node.name.equals(preferred));
     }
     boolean lost = !service.endpoints().isEmpty();
@@ -156,9 +151,7 @@ final class Reasons {
     return hasFailed(node, Proof.AT_ONCE, since)
         || held(Fact.MUST_NOT_ANNOUNCE, node, null, since)
         || held(Fact.PROXY_DEAD, node, null, since)
-        || sharers(session).anyMatch(service -> held(Fact.LACKS_POD, node, service, since))
-        || (session.kind == Session.Kind.UDP
-            && held(Fact.EMPTIED, node, session.clients.service, since));
+        || sharers(session).anyMatch(service -> held(Fact.LACKS_POD, node, service, since));
   }
 
   private boolean mayArrive(@Nullable Machine node, Session session, long since) {

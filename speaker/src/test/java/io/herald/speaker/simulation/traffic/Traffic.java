@@ -5,9 +5,9 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
+import io.herald.speaker.simulation.FaultPeriod;
 import io.herald.speaker.simulation.Machine;
 import io.herald.speaker.simulation.Observer;
-import io.herald.speaker.simulation.Outage;
 import io.herald.speaker.simulation.Speaker;
 import io.herald.speaker.simulation.Violation;
 import io.herald.speaker.simulation.World;
@@ -88,8 +88,8 @@ public final class Traffic implements Observer {
   }
 
   @Override
-  public void faultChanged(Machine machine, Outage.Kind kind) {
-    if (kind == Outage.Kind.NOT_FORWARDING && machine.has(kind)) {
+  public void faultChanged(Machine machine, FaultPeriod.Kind kind) {
+    if (kind == FaultPeriod.Kind.NOT_FORWARDING && machine.has(kind)) {
       kernel(machine).stopForwarding();
     }
   }

@@ -6,7 +6,7 @@ package io.herald.speaker.simulation;
  *
  * @param until the end, or {@link #LASTING} while the fault lasts
  */
-public record Outage(Kind kind, long from, long until) {
+public record FaultPeriod(Kind kind, long from, long until) {
   public static final long LASTING = Long.MAX_VALUE;
 
   /** The faults of a machine. */
