@@ -138,7 +138,7 @@ class TimingRulesTest {
             "An idle speaker reads the arriving SYNs in every round."),
         before(
             constant("datapath.pods.SilentPodDetector.IDLE_INTERVAL"),
-            constant("datapath.pods.SilentPodDetector.LEASE"),
+            constant("datapath.pods.LinuxPodKernel.SAMPLING_LEASE"),
             "An idle speaker renews the sampling rules before they expire."),
         before(
             constant("datapath.pods.SilentPodDetector.OVERDUE"),
