@@ -2,15 +2,15 @@ package io.herald.actors.serialization;
 
 import io.herald.actors.serialization.proto.Assignment;
 import io.herald.actors.serialization.proto.Assignment.Connections;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.plan.SessionKind;
-import io.herald.model.plan.Sessions;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Converts the {@link Sessions} of an address to Protocol Buffers and back. One kind is in the
- * field {@code connections}, which is the only one that stored format 10 has.
+ * Converts the {@link PlannedSessions} of an address to Protocol Buffers and back. One kind is in
+ * the field {@code connections}, which is the only one that stored format 10 has.
  */
 final class SessionsMapping {
 
@@ -25,7 +25,7 @@ final class SessionsMapping {
 
   private SessionsMapping() {}
 
-  static void write(Sessions sessions, Assignment.Builder builder) {
+  static void write(PlannedSessions sessions, Assignment.Builder builder) {
     Set<SessionKind> others = EnumSet.noneOf(SessionKind.class);
     others.addAll(sessions.kinds());
     if (others.remove(SessionKind.SCTP)) {
@@ -37,7 +37,7 @@ final class SessionsMapping {
     builder.setPodsOnlyOnOwner(sessions.podsOnlyOnOwner());
   }
 
-  static Sessions read(Assignment assignment) {
+  static PlannedSessions read(Assignment assignment) {
     Set<SessionKind> kinds = EnumSet.noneOf(SessionKind.class);
     if (assignment.getConnections() == Connections.CONNECTIONS_SCTP) {
       kinds.add(SessionKind.SCTP);
@@ -47,6 +47,6 @@ final class SessionsMapping {
     for (int number : assignment.getOtherSessionsValueList()) {
       kinds.add(CheckMapping.numbered(KINDS, number, SessionKind.UNKNOWN));
     }
-    return new Sessions(kinds, assignment.getPodsOnlyOnOwner());
+    return new PlannedSessions(kinds, assignment.getPodsOnlyOnOwner());
   }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.serialization.proto.Assignment;
 import io.herald.actors.serialization.proto.Assignment.Connections;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.plan.SessionKind;
-import io.herald.model.plan.Sessions;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class SessionsMappingTest {
   })
   void sessions_areReadAsWritten(String kinds, boolean podsOnlyOnOwner, Connections connections) {
     var sessions =
-        new Sessions(
+        new PlannedSessions(
             Stream.of(kinds.split(" ")).map(SessionKind::valueOf).collect(Collectors.toSet()),
             podsOnlyOnOwner);
     var builder = Assignment.newBuilder();
@@ -40,6 +40,6 @@ class SessionsMappingTest {
     var written = Assignment.newBuilder().addOtherSessionsValue(99).build();
 
     assertThat(SessionsMapping.read(written))
-        .isEqualTo(Sessions.of(SessionKind.TCP, SessionKind.UNKNOWN));
+        .isEqualTo(PlannedSessions.of(SessionKind.TCP, SessionKind.UNKNOWN));
   }
 }

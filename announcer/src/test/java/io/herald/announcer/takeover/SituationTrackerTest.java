@@ -16,8 +16,8 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.plan.SessionKind;
-import io.herald.model.plan.Sessions;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
@@ -758,7 +758,7 @@ class SituationTrackerTest {
   @CsvSource({"TCP, a, true", "TCP, c, false", ", c, true", "SCTP, a, false", "UDP, a, false"})
   void silentOwner_isTakenOverBeforeTheProof_onlyIfThatEndsNoSession(
       @Nullable SessionKind kind, String reached, boolean atOnce) {
-    Sessions sessions = kind == null ? Sessions.of() : Sessions.of(kind);
+    PlannedSessions sessions = kind == null ? PlannedSessions.of() : PlannedSessions.of(kind);
     tracker.applyPlan(
         Takeovers.plan(tracker.plan().assignment(VIP).orElseThrow().withSessions(sessions)));
     NodeView down = Views.with(tracker.peers().nodes(), "a", NodeStatus.NODE_DOWN, now);

@@ -38,9 +38,9 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.plan.SessionKind;
-import io.herald.model.plan.Sessions;
 import io.herald.model.report.CarrierLoss;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CiliumAgent;
@@ -206,7 +206,7 @@ class StoredFormatsTest {
     assertThat(assignment.formerOwners()).isEqualTo(since(7, format, "n4"));
     assertThat(assignment.unready()).isEqualTo(format >= 8);
     assertThat(assignment.sessions())
-        .isEqualTo(Sessions.of(format >= 10 ? SessionKind.SCTP : SessionKind.TCP));
+        .isEqualTo(PlannedSessions.of(format >= 10 ? SessionKind.SCTP : SessionKind.TCP));
     assertThat(read("plan-0", ReplicatedCodecs.PLAN_PART).assignments())
         .containsExactly(assignment);
   }

@@ -37,7 +37,7 @@ public record Assignment(
     List<Candidate> fallbacks,
     List<String> formerOwners,
     boolean unready,
-    Sessions sessions) {
+    PlannedSessions sessions) {
 
   /**
    * The epoch of an address that has never been announced before. If the owner finds that another
@@ -49,7 +49,7 @@ public record Assignment(
   public static final int MAX_FORMER_OWNERS = 5;
 
   private static final Interner<Assignment> SHARED = new Interner<>();
-  private static final Interner<Sessions> SHARED_SESSIONS = new Interner<>();
+  private static final Interner<PlannedSessions> SHARED_SESSIONS = new Interner<>();
   private static final Interner<List<Candidate>> SHARED_LISTS = new Interner<>();
 
   /** Copies the collections, and clamps the epoch to the valid range. */
@@ -79,7 +79,7 @@ public record Assignment(
         fallbacks,
         formerOwners,
         false,
-        Sessions.of(SessionKind.TCP));
+        PlannedSessions.of(SessionKind.TCP));
   }
 
   public Assignment(
@@ -117,7 +117,7 @@ public record Assignment(
         address, services, next, epoch, retiring, fallbacks, formerOwners, unready, sessions);
   }
 
-  public Assignment withSessions(Sessions next) {
+  public Assignment withSessions(PlannedSessions next) {
     return new Assignment(
         address, services, candidates, epoch, retiring, fallbacks, formerOwners, unready, next);
   }

@@ -9,8 +9,8 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.plan.SessionKind;
-import io.herald.model.plan.Sessions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,7 +51,7 @@ class TakeoverHarmTest {
       TakeoverHarm expected) {
     Assignment plain = address("a", "b", "c");
     var sessions =
-        new Sessions(
+        new PlannedSessions(
             Stream.of(kinds.split(" "))
                 .filter(kind -> !kind.isEmpty())
                 .map(SessionKind::valueOf)
@@ -77,7 +77,7 @@ class TakeoverHarmTest {
   @Test
   void ownerHasAllPods_takeoverWaits_althoughItEndsNoSession() {
     Assignment planned =
-        address("a", "b").withSessions(new Sessions(Set.of(SessionKind.TCP), true));
+        address("a", "b").withSessions(new PlannedSessions(Set.of(SessionKind.TCP), true));
     var reports = Map.of("b", passing("b", "a"));
 
     assertThat(MoveEffects.ofNextTakeover(planned, "a", reports, NodeView.EMPTY))

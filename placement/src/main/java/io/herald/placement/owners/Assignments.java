@@ -74,7 +74,7 @@ record Assignments(Eligibility eligibility, Standbys standbys, int maxCandidates
 
   /** A replaced owner that has lost the address is left out, because the gate found it unfit. */
   private List<Candidate> withAbsent(Stream<Candidate> first, Assignment before) {
-    Speakers speakers = eligibility.speakers();
+    SpeakerPresences speakers = eligibility.speakers();
     List<Candidate> all = new ArrayList<>(first.distinct().toList());
     for (Candidate former : before.candidates()) {
       Presence presence = speakers.presence(former.node());

@@ -48,7 +48,7 @@ final class Eligibility {
   private final PlacementInput input;
   private final PlacementSettings settings;
   private final PoolsByAddress pools;
-  private final Speakers speakers;
+  private final SpeakerPresences speakers;
   private final LiveNodes liveNodes;
   private final NodeHealth health;
   private final LostSubnets lostSubnets;
@@ -61,7 +61,7 @@ final class Eligibility {
     this.settings = settings;
     pools = new PoolsByAddress(configuration.pools());
     health = new NodeHealth(snapshot.nodes());
-    speakers = new Speakers(input, settings, health);
+    speakers = new SpeakerPresences(input, settings, health);
     lostSubnets = new LostSubnets(snapshot.nodes(), speakers.nodes(Presence::isLive));
     liveNodes =
         new LiveNodes(
@@ -77,7 +77,7 @@ final class Eligibility {
     }
   }
 
-  Speakers speakers() {
+  SpeakerPresences speakers() {
     return speakers;
   }
 

@@ -2,7 +2,7 @@ package io.herald.placement.owners;
 
 import io.herald.model.api.Event;
 import io.herald.model.net.IpAddress;
-import io.herald.model.plan.Sessions;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.sessions.MoveEffects;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
@@ -35,8 +35,8 @@ record EvaluatedAddress(
   }
 
   /** Returns what a takeover could disturb if the given node owns the address. */
-  Sessions sessions(Optional<String> owner) {
-    return new Sessions(
+  PlannedSessions sessions(Optional<String> owner) {
+    return new PlannedSessions(
         MoveEffects.dependingOnOwner(users.stream().map(AddressUser::service).toList(), isSpread()),
         users.stream().allMatch(user -> user.servesOnlyOn(owner)));
   }

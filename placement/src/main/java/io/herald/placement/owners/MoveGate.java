@@ -50,12 +50,12 @@ final class MoveGate {
   }
 
   private final Map<String, SpeakerReport> reachable = new HashMap<>();
-  private final Speakers speakers;
+  private final SpeakerPresences speakers;
   private final Plan previous;
   private final Set<ServiceKey> withoutClients;
   private final Map<String, MoveEffects.Side> sides = new HashMap<>();
 
-  MoveGate(PlacementInput input, Speakers speakers) {
+  MoveGate(PlacementInput input, SpeakerPresences speakers) {
     this.speakers = speakers;
     previous = input.previous();
     withoutClients = input.pods().starting();

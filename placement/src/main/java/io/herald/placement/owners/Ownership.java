@@ -39,8 +39,9 @@ import java.util.Set;
  * </ol>
  *
  * <p>{@link MoveProposals} then proposes moves, and {@link MoveGate} decides. If several targets
- * pass, {@link #leastLoaded} chooses. For an address that {@linkplain Speakers#isHeld is held},
- * that is only the node that would take over. An instance is used for one plan. Not thread-safe.
+ * pass, {@link #leastLoaded} chooses. For an address that {@linkplain SpeakerPresences#isHeld is
+ * held}, that is only the node that would take over. An instance is used for one plan. Not
+ * thread-safe.
  */
 final class Ownership {
 
@@ -65,7 +66,7 @@ final class Ownership {
 
   private record Choice(Decided decided, EligibleNode owner) {}
 
-  private final Speakers speakers;
+  private final SpeakerPresences speakers;
   private final Plan previous;
   private final Set<IpAddress> inUse;
   private final Map<String, Node> nodes;
@@ -80,7 +81,8 @@ final class Ownership {
   private final Map<IpAddress, Choice> choices = new HashMap<>();
   private final List<Event> events = new ArrayList<>();
 
-  Ownership(PlacementInput input, Speakers speakers, String allocatorNode, NodeLoad others) {
+  Ownership(
+      PlacementInput input, SpeakerPresences speakers, String allocatorNode, NodeLoad others) {
     this.speakers = speakers;
     owned = others.owned();
     this.allocatorNode = allocatorNode;

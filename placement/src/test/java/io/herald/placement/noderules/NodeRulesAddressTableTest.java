@@ -16,8 +16,8 @@ import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.plan.SessionKind;
-import io.herald.model.plan.Sessions;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -259,7 +259,7 @@ class NodeRulesAddressTableTest {
                 List.of(),
                 List.of(),
                 true,
-                Sessions.of(SessionKind.TCP)));
+                PlannedSessions.of(SessionKind.TCP)));
 
     assertThat(
             new IncrementalAddressTable(PassCheck.never())

@@ -4,8 +4,8 @@ import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.plan.SessionKind;
-import io.herald.model.plan.Sessions;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.ServicePort;
 import java.util.List;
@@ -25,14 +25,14 @@ class PlannedSessionsTest {
     var ports = Map.of(1L, new ServicePort("UDP", 7777));
     site.service(service("game").exposure(new Exposure(ports, false, List.of())), ADDRESS);
     String owner = site.servingOn("game", "a", "b").place().owner(ADDRESS);
-    assertThat(sessions()).isEqualTo(Sessions.of(SessionKind.UDP));
+    assertThat(sessions()).isEqualTo(PlannedSessions.of(SessionKind.UDP));
 
     site.servingOn("game", owner).place();
 
-    assertThat(sessions()).isEqualTo(new Sessions(Set.of(SessionKind.UDP), true));
+    assertThat(sessions()).isEqualTo(new PlannedSessions(Set.of(SessionKind.UDP), true));
   }
 
-  private Sessions sessions() {
+  private PlannedSessions sessions() {
     return site.plan.assignment(IpAddress.parse(ADDRESS)).orElseThrow().sessions();
   }
 }

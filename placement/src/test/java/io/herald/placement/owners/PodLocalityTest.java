@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Sessions;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.snapshot.Node;
 import io.herald.model.testing.ServiceBuilder;
 import io.herald.placement.plan.Planner;
@@ -211,7 +211,7 @@ class PodLocalityTest {
   /** Leaves out the sessions, which say whether the owner has all pods. */
   private static List<Assignment> others(Site site) {
     return site.plan.assignments().values().stream()
-        .map(assignment -> assignment.withSessions(Sessions.of()))
+        .map(assignment -> assignment.withSessions(PlannedSessions.of()))
         .filter(
             assignment ->
                 assignment.services().stream()

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.replication.ClusterState;
 import io.herald.health.liveness.TakeoverTiming;
 import io.herald.model.plan.Assignment;
+import io.herald.model.plan.PlannedSessions;
 import io.herald.model.plan.SessionKind;
-import io.herald.model.plan.Sessions;
 import io.herald.model.testing.Takeovers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,8 @@ class PrematureTakeoversTest {
   void ownerReturnsSoon(
       String name, int delay, int proof, @Nullable SessionKind kind, boolean survive, int reports) {
     Assignment address =
-        Takeovers.address("a", "b").withSessions(kind == null ? Sessions.of() : Sessions.of(kind));
+        Takeovers.address("a", "b")
+            .withSessions(kind == null ? PlannedSessions.of() : PlannedSessions.of(kind));
     ClusterState cluster = new ClusterState();
     cluster.updatePlan(Takeovers.plan(address));
     cluster.updateSpeakers(Map.of("b", Takeovers.passing("b", survive ? "a" : "c")));

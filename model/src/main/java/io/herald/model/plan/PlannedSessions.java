@@ -8,14 +8,14 @@ import java.util.Set;
  * @param kinds the kinds of sessions that depend on the announcing node
  * @param podsOnlyOnOwner whether no other node than the owner has a serving pod
  */
-public record Sessions(Set<SessionKind> kinds, boolean podsOnlyOnOwner) {
+public record PlannedSessions(Set<SessionKind> kinds, boolean podsOnlyOnOwner) {
 
-  public Sessions {
+  public PlannedSessions {
     kinds = Set.copyOf(kinds);
   }
 
   /** Returns the sessions of an address that has pods on other nodes than its owner. */
-  public static Sessions of(SessionKind... kinds) {
-    return new Sessions(Set.of(kinds), false);
+  public static PlannedSessions of(SessionKind... kinds) {
+    return new PlannedSessions(Set.of(kinds), false);
   }
 }

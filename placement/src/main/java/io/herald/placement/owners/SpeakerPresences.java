@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The speakers of one run of {@link Placement}, and what each may keep by its {@link Presence}. */
-final class Speakers {
+final class SpeakerPresences {
 
   private final PlacementInput input;
   private final SortedMap<String, Speaker> reported = new TreeMap<>();
@@ -30,7 +30,7 @@ final class Speakers {
   /** For each address, the claim with the highest epoch. */
   private final Map<IpAddress, Claim> takeovers = new HashMap<>();
 
-  Speakers(PlacementInput input, PlacementSettings settings, NodeHealth health) {
+  SpeakerPresences(PlacementInput input, PlacementSettings settings, NodeHealth health) {
     this.input = input;
     this.health = health;
     for (String name : input.missing().nodes()) {
