@@ -99,7 +99,7 @@ public final class ClusterNode {
     }
   }
 
-  /** Does the work of the node controller, which waits anew after an outage of the API server. */
+  /** Does the work of the node controller, which waits again after an outage of the API server. */
   private void monitor() {
     cluster.world.after(MONITOR_PERIOD, this::monitor);
     long silence = cluster.world.now - lastSeen;

@@ -40,7 +40,7 @@ public final class Session {
   private static final long FIRST_RETRANSMISSION = 200 * MS;
 
   /** How long a client waits for an answer that could have come, or that its twin lacks too. */
-  private static final long PATIENCE = 30_000 * MS;
+  private static final long TIMEOUT = 30_000 * MS;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -154,7 +154,7 @@ public final class Session {
         hasTwinEnded()
             || (clients.works() && world.traffic.kernel(node).serves(socket.pod().address));
     hangsSince = alone ? Math.min(hangsSince, world.now) : NEVER;
-    return alone && world.now - hangsSince >= PATIENCE ? "hangs" : null;
+    return alone && world.now - hangsSince >= TIMEOUT ? "hangs" : null;
   }
 
   @Override
