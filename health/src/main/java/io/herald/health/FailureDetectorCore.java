@@ -25,6 +25,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,7 @@ public final class FailureDetectorCore {
   private List<SpreadAddress> spread = List.of();
   private Set<String> unreachable = Set.of();
   private boolean hasUnpublishedEvidence;
+  private long handledAt;
 
   /** The IP addresses of the unwatched speakers whose slow heartbeats have stopped. */
   private final Set<String> expiredHosts = new HashSet<>();
@@ -99,6 +101,7 @@ public final class FailureDetectorCore {
     this.peers = peers;
     this.lan = lan;
     this.feed = feed;
+    handledAt = inbox.nanoTime();
     tracker = new HealthTracker(states, kubelets, this::post, this::publish);
     directory = new PeerDirectory(peers.local());
     inbox.startPeriodicTimer(Event.TICK, HealthTracker.TICK, HealthTracker.TICK);
@@ -106,6 +109,7 @@ public final class FailureDetectorCore {
 
   /** Handles one message. */
   public void handle(Command message) {
+    detectPause();
     if (message instanceof Listen next) {
       onListen(next);
     } else if (message instanceof Evidence added) {
@@ -130,6 +134,15 @@ public final class FailureDetectorCore {
       snapshot.peers().forEach(this::onPeer);
     } else if (message instanceof ContactLost lost) {
       onContactLost(lost.peer());
+    }
+  }
+
+  /** Records a pause of this process, which shows in a missing tick. */
+  private void detectPause() {
+    Duration idle = Duration.ofNanos(inbox.nanoTime() - handledAt);
+    handledAt += idle.toNanos();
+    if (idle.compareTo(HealthTracker.TICK.multipliedBy(2)) > 0) {
+      tracker.add(new NodeEvidence.Paused(idle.minus(HealthTracker.TICK)));
     }
   }
 

@@ -93,11 +93,7 @@ public final class HealthTracker {
       probes
           .listens(report)
           .thenAccept(
-              listens -> {
-                if (listens) {
-                  results.accept(new NodeEvidence.ConfirmedUp(report.node()));
-                }
-              });
+              open -> results.accept(new NodeEvidence.KubeletPortTested(report.node(), open)));
     }
     for (SpeakerReport report : nodes.kubeletsToProbe()) {
       // Treat a kubelet probe that fails with a local error, such as a lack of sockets, as

@@ -9,6 +9,7 @@ import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.SpeakerlessNode;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
@@ -125,7 +126,7 @@ public sealed interface NodeEvidence {
 
   /**
    * Evidence that a node works although this speaker has never received its heartbeats: another
-   * speaker has said so, or the node's kubelet accepts connections.
+   * speaker has said so.
    */
   record ConfirmedUp(String node) implements NodeEvidence {
     @Override
@@ -150,6 +151,22 @@ public sealed interface NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
       nodes.kubelet(node, result);
+    }
+  }
+
+  /** The result of a TCP connection to a node's kubelet. */
+  record KubeletPortTested(String node, boolean open) implements NodeEvidence {
+    @Override
+    public void addTo(NodeStates nodes) {
+      nodes.kubeletPort(node, open);
+    }
+  }
+
+  /** A pause of this process, which has just ended. */
+  record Paused(Duration duration) implements NodeEvidence {
+    @Override
+    public void addTo(NodeStates nodes) {
+      nodes.paused(duration);
     }
   }
 

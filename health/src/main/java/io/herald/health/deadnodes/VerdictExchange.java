@@ -5,7 +5,6 @@ import io.herald.health.deadnodes.verdict.Facts;
 import io.herald.health.deadnodes.verdict.SharedVerdicts;
 import io.herald.health.deadnodes.verdict.Verdicts;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.report.SpeakerReport;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -38,13 +37,12 @@ final class VerdictExchange {
 
   /**
    * Sends the names of the nodes that this speaker holds to be dead to the other speakers, so that
-   * they stop sending traffic to those nodes' pods. Silent speakers are left out, and so are those
-   * without the node rules, which have no use for it.
+   * they stop sending traffic to those nodes' pods. A speaker that has just started also learns of
+   * the outage in this way. Silent speakers are left out.
    */
   void send(Facts facts) {
     Set<String> hosts =
         facts.reports().values().stream()
-            .filter(SpeakerReport::hasNodeRules)
             .filter(report -> !own.isSuspected(report.node()))
             .map(report -> report.memberId().host())
             .collect(Collectors.toSet());

@@ -50,7 +50,7 @@ public final class Downtime {
   }
 
   private static long required(Duration proof) {
-    long factor = ACCUMULATED_PROOF.dividedBy(Outage.DEFAULT_PROOF);
+    long factor = ACCUMULATED_PROOF.toNanos() / Outage.DEFAULT_PROOF.toNanos();
     return Math.max(ACCUMULATED_PROOF.toNanos(), proof.toNanos() * factor);
   }
 }

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -27,74 +26,11 @@ import java.util.function.LongSupplier;
 /**
  * Collects the heartbeat statuses and probe results of all other nodes, and derives the {@link
  * NodeView} from them. It does no I/O. Not thread-safe.
- *
- * <p>It also schedules the kubelet check. That check is a TLS handshake, because a kernel accepts
- * connections even for a process that hangs. It counts only while a node's heartbeats are missing,
- * so a kubelet that restarts beside a running speaker has no effect. {@link CheckResults} has the
- * time limits.
  */
 public final class NodeStates {
 
-  /** The time between successful kubelet probes of a node whose speaker is down. */
-  private static final Duration KUBELET_INTERVAL = Duration.ofSeconds(1);
-
-  /**
-   * The time between probes of a healthy node's kubelet, until its port has been found open once. A
-   * firewall may block that port, so a silent kubelet can later fail only a node whose port was
-   * open before.
-   */
-  private static final Duration FIRST_CONTACT_INTERVAL = Duration.ofSeconds(30);
-
-  /**
-   * The most that one failed probe adds to a kubelet's measured downtime. Without this limit, a
-   * pause of this process would count against the probed node. Earlier failed probes still count
-   * after a pause.
-   */
-  private static final Duration MAX_PROBE_WEIGHT = Duration.ofMillis(1600);
-
   /** How long the caller uses short ticks after a node's speaker has gone missing. */
   private static final Duration URGENT_FOR = Duration.ofSeconds(10);
-
-  private static final class Tracked {
-    NodeState state = NodeState.UNKNOWN;
-    HeartbeatStatus heartbeat = HeartbeatStatus.UNKNOWN;
-    CheckResults checks = CheckResults.NONE;
-    Optional<NodeFailure.Check> failed = Optional.empty();
-
-    /**
-     * True if the node's kernel has answered since its heartbeats stopped, which rules out a power
-     * failure.
-     */
-    boolean kernelAlive;
-
-    /**
-     * True if the node counts as down only because it was reported to {@link #unreachable(Set)},
-     * and not because this speaker watched it miss a heartbeat deadline.
-     */
-    boolean unreachable;
-
-    /** True if the node's speaker hangs, as opposed to having ended. */
-    boolean stalled;
-
-    /** True if the network drops the replies that stand-ins send on the node's behalf. */
-    boolean repliesDropped;
-
-    /**
-     * True if an answer of the kubelet may end the node's interruption. That is so once, and again
-     * after each sign that the whole node was silent. Otherwise a node that has lost only its LAN
-     * port would seem to recover again and again.
-     */
-    boolean mayRecover;
-
-    /** True if {@link #failed} has lasted long enough to end sessions. */
-    boolean failureProven;
-
-    /** The time since which the node has failed the forwarding check without interruption. */
-    OptionalLong failsForwardingSince = OptionalLong.empty();
-
-    boolean probing;
-    Optional<Long> probedAt = Optional.empty();
-  }
 
   private final String self;
   private final boolean canStandIn;
@@ -103,10 +39,11 @@ public final class NodeStates {
   private final Outages outages;
   private final OwnConnectivity connectivity = new OwnConnectivity();
   private final Map<String, Long> failingSince = new HashMap<>();
-  private final Map<String, Tracked> nodes = new HashMap<>();
+  private final Map<String, TrackedNode> nodes = new HashMap<>();
   private Map<String, SpeakerReport> reports = Map.of();
   private Set<String> watched = Set.of();
-  private Set<String> declaredDead = Set.of();
+  private Set<String> unreachable = Set.of();
+  private Set<String> declaredDead = new HashSet<>();
   private Map<String, SpeakerlessNode> speakerless = Map.of();
   private NodeList list = NodeList.NONE;
   private Plan plan = Plan.EMPTY;
@@ -131,8 +68,8 @@ public final class NodeStates {
     this(self, canStandIn, TakeoverTiming.IMMEDIATE, nanoTime);
   }
 
-  private Tracked node(String name) {
-    return nodes.computeIfAbsent(name, unused -> new Tracked());
+  private TrackedNode node(String name) {
+    return nodes.computeIfAbsent(name, unused -> new TrackedNode());
   }
 
   public void reports(Map<String, SpeakerReport> next) {
@@ -154,8 +91,9 @@ public final class NodeStates {
    * it runs no speaker, or if this speaker does not watch it.
    */
   public void declaredDead(Set<String> names) {
-    declaredDead = names;
+    declaredDead = new HashSet<>(names);
     names.stream().map(nodes::get).filter(Objects::nonNull).forEach(node -> node.mayRecover = true);
+    unreachable(unreachable);
   }
 
   /** Replaces the list of the cluster's Nodes, which shows which nodes have been deleted. */
@@ -181,23 +119,10 @@ public final class NodeStates {
   public void heartbeat(String name, HeartbeatStatus status, long process) {
     SpeakerReport report = reports.get(name);
     boolean other = report != null && report.process() != 0 && report.process() != process;
-    Tracked node = node(name);
+    TrackedNode node = node(name);
     boolean wasMissed = node.heartbeat.isMissed();
-    node.heartbeat = status.isArriving() && other ? HeartbeatStatus.RESTARTED : status;
-    node.unreachable = false;
-    node.repliesDropped &= node.heartbeat != HeartbeatStatus.HEARD;
-    node.state = node.state.heartbeat(node.heartbeat, nanoTime.getAsLong());
-    if (!wasMissed || !status.isMissed()) {
-      node.kernelAlive = false;
-      node.stalled = false;
-      node.failsForwardingSince = OptionalLong.empty();
-      node.checks = node.checks.reset();
-      node.failed = Optional.empty();
-      node.failureProven = false;
-      node.mayRecover = true;
-      node.probedAt = status.isMissed() ? Optional.empty() : node.probedAt;
-    }
-    node.kernelAlive |= node.state.kernelAnswers();
+    node.recordHeartbeat(
+        status.isArriving() && other ? HeartbeatStatus.RESTARTED : status, nanoTime.getAsLong());
     if (wasMissed && status.isArriving()) {
       connectivity.heard(nanoTime.getAsLong());
     }
@@ -241,20 +166,22 @@ public final class NodeStates {
   /**
    * Sets the nodes that Akka cannot reach, or whose heartbeats stopped while this speaker was not
    * watching them. Such a node counts as silent only if its heartbeats give it no other status, as
-   * for a node that died before this speaker started.
+   * for a node that died before this speaker started. The same holds for a node that a vote has
+   * found dead, which Akka notices only several seconds later.
    */
   public void unreachable(Set<String> names) {
+    unreachable = names;
     names.forEach(this::node);
+    declaredDead.stream().filter(reports::containsKey).forEach(this::node);
     nodes.forEach(
-        (name, node) -> {
-          boolean lost = node.heartbeat == HeartbeatStatus.UNKNOWN && names.contains(name);
-          if (lost != node.unreachable) {
-            node.unreachable = lost;
-            node.state =
-                node.state.heartbeat(
-                    lost ? HeartbeatStatus.SILENT : HeartbeatStatus.UNKNOWN, nanoTime.getAsLong());
-          }
-        });
+        (name, node) ->
+            node.recordUnreachable(
+                names.contains(name) || declaredDead.contains(name), nanoTime.getAsLong()));
+  }
+
+  /** Records that this process was paused until now, and so could not see a node return. */
+  public void paused(Duration duration) {
+    outages.skip(duration);
   }
 
   /**
@@ -263,11 +190,7 @@ public final class NodeStates {
    * answers too.
    */
   public void neighborProbe(String name, boolean answered) {
-    Tracked node = node(name);
-    node.kernelAlive |= answered;
-    if (!answered) {
-      node.state = node.state.interrupted(nanoTime.getAsLong());
-    }
+    node(name).recordNeighborProbe(answered, nanoTime.getAsLong());
   }
 
   /**
@@ -275,17 +198,16 @@ public final class NodeStates {
    * the node counts as down whenever that speaker is, and a takeover needs no further proof.
    */
   public void standInRepliesDropped(String name) {
-    Tracked node = node(name);
+    TrackedNode node = node(name);
     node.repliesDropped = node.heartbeat != HeartbeatStatus.HEARD;
   }
 
   /**
-   * Records that another speaker or the node's kubelet has confirmed that a node is up. This
-   * speaker may then answer ARP and NDP on the node's behalf even if it has never received the
-   * node's heartbeats.
+   * Records that another speaker has confirmed that a node is up. This speaker may then answer ARP
+   * and NDP on the node's behalf even if it has never received the node's heartbeats.
    */
   public void confirmed(String name) {
-    Tracked node = node(name);
+    TrackedNode node = node(name);
     node.state = node.state.confirmed(nanoTime.getAsLong());
   }
 
@@ -304,36 +226,35 @@ public final class NodeStates {
 
   /** Records the result of probing the kubelet of a node that {@link #kubeletsToProbe} returned. */
   public void kubelet(String name, KubeletResult result) {
-    long now = nanoTime.getAsLong();
-    Tracked node = node(name);
-    long elapsed = Math.min(now - node.probedAt.orElse(now), MAX_PROBE_WEIGHT.toNanos());
-    node.probing = false;
-    node.probedAt = Optional.of(now);
-    node.checks = node.checks.kubelet(result, elapsed);
-    // Do not count a failed kubelet probe against a node whose speaker still runs. Do not count it
-    // either if the kubelet is unreachable while this node receives heartbeats from only a
+    TrackedNode node = node(name);
+    // An unreachable kubelet does not count while this node receives heartbeats from only a
     // minority, because this node's own network may then be at fault.
-    if (!node.heartbeat.isMissed() || (result == KubeletResult.UNREACHABLE && !hearsMajority())) {
-      node.checks = node.checks.reset();
-    }
+    boolean counts = result != KubeletResult.UNREACHABLE || hearsMajority();
+    node.recordKubelet(result, counts, nanoTime.getAsLong());
     updateFailure(name, node);
-    node.mayRecover |= result == KubeletResult.UNREACHABLE;
     if (result == KubeletResult.ANSWERS && node.heartbeat.isMissed() && node.failed.isEmpty()) {
-      boolean recovers = awaitsRecovery(name, node);
-      node.state = node.state.kubeletAnswered(recovers);
-      node.kernelAlive |= recovers;
-      node.mayRecover &= !recovers;
+      node.state = node.state.kubeletAnswered(false);
+    }
+  }
+
+  /** Records the result of testing a node that {@link #awaitingConfirmation} returned. */
+  public void kubeletPort(String name, boolean open) {
+    TrackedNode node = node(name);
+    if (node.recordKubeletPort(open, nanoTime.getAsLong()) && awaitsRecovery(name, node)) {
+      node.recover();
+      // The voters probe less often, so their verdict is older than this answer.
+      declaredDead.remove(name);
+    } else if (open) {
+      confirmed(name);
     }
   }
 
   /**
    * Returns whether a node without a speaker has stopped answering, but so recently that it cannot
-   * have rebooted if its kubelet answers now.
+   * have rebooted if its kubelet's port is open now.
    */
-  private boolean awaitsRecovery(String name, Tracked node) {
-    return node.mayRecover
-        && node.state.uptime() == NodeState.Uptime.BROKEN
-        && view.isUnproven(name);
+  private boolean awaitsRecovery(String name, TrackedNode node) {
+    return node.canRecover() && view.isUnproven(name);
   }
 
   private boolean hearsMajority() {
@@ -345,22 +266,8 @@ public final class NodeStates {
     return 2 * (heard + 1) > watched.size() + 1;
   }
 
-  private void updateFailure(String name, Tracked node) {
-    long now = nanoTime.getAsLong();
-    node.failsForwardingSince =
-        node.checks.forwarding() == ForwardingResult.FAILING
-            ? OptionalLong.of(node.failsForwardingSince.orElse(now))
-            : OptionalLong.empty();
-    Duration failsForwardingFor = Duration.ofNanos(now - node.failsForwardingSince.orElse(now));
-    boolean clean = !isChecked(node) || node.checks.isClean();
-    node.failed = clean ? Optional.empty() : node.checks.proven(timing.proof(), failsForwardingFor);
-    node.failureProven = node.failed.isPresent();
-    if (!clean && isMoveHarmless(name)) {
-      node.failed = node.checks.suspected(node.stalled);
-    }
-    if (node.failed.isPresent()) {
-      node.state = node.state.interrupted(now);
-    }
+  private void updateFailure(String name, TrackedNode node) {
+    node.updateFailure(timing.proof(), () -> isMoveHarmless(name), nanoTime.getAsLong());
   }
 
   /**
@@ -382,13 +289,9 @@ public final class NodeStates {
         || nodes.values().stream()
             .anyMatch(
                 node ->
-                    isChecked(node)
+                    node.isChecked()
                         && node.failed.isEmpty()
                         && now - node.state.since() < URGENT_FOR.toNanos());
-  }
-
-  private static boolean isChecked(Tracked node) {
-    return node.heartbeat.isMissed() && node.kernelAlive;
   }
 
   /**
@@ -400,42 +303,27 @@ public final class NodeStates {
     List<SpeakerReport> due = new ArrayList<>();
     nodes.forEach(
         (name, node) -> {
-          if (reports.containsKey(name)
-              && watched.contains(name)
-              && isKubeletDue(name, node, now)) {
-            node.probing = true;
-            node.probedAt = node.probedAt.or(() -> Optional.of(now));
+          if (reports.containsKey(name) && watched.contains(name) && node.startKubeletProbe(now)) {
             due.add(reports.get(name));
           }
         });
     return due;
   }
 
-  private boolean isKubeletDue(String name, Tracked node, long now) {
-    long waited = node.probedAt.map(at -> now - at).orElse(Long.MAX_VALUE);
-    if (node.probing) {
-      return false;
-    }
-    if (node.heartbeat.isMissed() && awaitsRecovery(name, node)) {
-      return true;
-    }
-    if (isChecked(node)) {
-      return node.checks.kubelet() != KubeletResult.ANSWERS || waited >= KUBELET_INTERVAL.toNanos();
-    }
-    return node.heartbeat.isArriving()
-        && !node.checks.kubeletSeen()
-        && waited >= FIRST_CONTACT_INTERVAL.toNanos();
-  }
-
   /**
-   * Returns the reports of the nodes that seem down and whose heartbeats this speaker has never
-   * received. Such a node may lack only its speaker, so the caller tests whether its kubelet's port
-   * is open, and calls {@link #confirmed} if it is.
+   * Returns the reports of the nodes that seem down, but may lack only their speaker. This speaker
+   * has either never received their heartbeats, or they have just fallen silent. The caller tests
+   * at each tick whether their kubelets' ports are open, and calls {@link #kubeletPort}. It does
+   * not wait for earlier tests, because a node may be back for less than their timeout.
    */
   public List<SpeakerReport> awaitingConfirmation() {
     long now = nanoTime.getAsLong();
     return nodes.keySet().stream()
-        .filter(name -> canStandIn && nodes.get(name).state.awaitsConfirmation(now))
+        .filter(
+            name ->
+                canStandIn
+                    && (nodes.get(name).state.awaitsConfirmation(now)
+                        || (watched.contains(name) && awaitsRecovery(name, nodes.get(name)))))
         .map(reports::get)
         .filter(Objects::nonNull)
         .toList();
@@ -481,7 +369,7 @@ public final class NodeStates {
     Map<String, Finding> findings = new HashMap<>();
     entries.forEach(
         (name, entry) -> {
-          Tracked node = nodes.get(name);
+          TrackedNode node = nodes.get(name);
           if (isReplaceable(entry) || entry.status() == NodeStatus.SPEAKER_DOWN) {
             findings.put(name, finding(name, node, entry, now));
           }
@@ -502,7 +390,7 @@ public final class NodeStates {
     return findings;
   }
 
-  private Finding finding(String name, Tracked node, NodeView.Entry entry, long now) {
+  private Finding finding(String name, TrackedNode node, NodeView.Entry entry, long now) {
     if (node.failureProven) {
       return Finding.FAILED;
     }
@@ -545,7 +433,7 @@ public final class NodeStates {
     return now - since < timing.delay().toNanos();
   }
 
-  private NodeView.Entry entry(String name, Tracked node, long now) {
+  private NodeView.Entry entry(String name, TrackedNode node, long now) {
     NodeStatus status =
         canStandIn && !node.repliesDropped
             ? node.state.status(now)
@@ -557,9 +445,9 @@ public final class NodeStates {
         status == before.status() ? before.since() : now,
         node.heartbeat,
         canStandIn && node.state.isSpeakerDown() && node.state.standsIn(now),
-        isChecked(node),
+        node.isChecked(),
         report == null ? "" : report.memberId().host(),
-        isChecked(node) && node.checks.kubelet() != KubeletResult.ANSWERS);
+        node.isChecked() && node.checks.kubelet() != KubeletResult.ANSWERS);
   }
 
   /**
@@ -567,7 +455,7 @@ public final class NodeStates {
    * comes from that speaker's report. Otherwise it comes from this speaker's own probes.
    */
   private Optional<NodeFailure> failure(SpeakerReport report) {
-    Tracked node = nodes.get(report.node());
+    TrackedNode node = nodes.get(report.node());
     if (node == null || report.node().equals(self)) {
       return report.failure();
     }

@@ -34,6 +34,9 @@ final class Outages {
   private final Duration proof;
   private final Map<String, Downtime> earlier = new HashMap<>();
 
+  /** When each outage would have begun if this speaker had been able to observe all of it. */
+  private final Map<String, Long> observedSince = new HashMap<>();
+
   private Optional<Gap> lastGap = Optional.empty();
   private Map<String, Outage> current = Map.of();
   private Map<String, Finding> findings = Map.of();
@@ -62,6 +65,7 @@ final class Outages {
           Outage before = current.get(node);
           if (before == null || (before.speakerOnly() && !speakerOnly)) {
             before = new Outage(now, speakerOnly, reports, false);
+            observedSince.put(node, now);
           }
           boolean proven = isProven(node, finding, before, now);
           all.put(
@@ -73,10 +77,11 @@ final class Outages {
     for (String node : current.keySet()) {
       boolean isBack = !all.containsKey(node) || all.get(node).speakerOnly();
       if (isBack && findings.get(node) == Finding.DOWN) {
-        downtime(node).add(observedSince(current.get(node)), now);
+        downtime(node).add(observedSince.get(node), now);
       }
     }
     earlier.values().removeIf(downtime -> downtime.expire(proof, now));
+    observedSince.keySet().retainAll(all.keySet());
     current = all;
     findings = next;
     return all;
@@ -89,22 +94,28 @@ final class Outages {
   private void interrupt(Gap gap) {
     current.forEach(
         (node, outage) -> {
-          if (!outage.speakerOnly() && gap.from() - observedSince(outage) > 0) {
-            downtime(node).add(observedSince(outage), gap.from());
+          long since = observedSince.get(node);
+          if (!outage.speakerOnly() && gap.from() - since > 0) {
+            downtime(node).add(since, gap.from());
           }
+          observedSince.put(node, gap.until() - since > 0 ? gap.until() : since);
         });
     lastGap = Optional.of(gap);
   }
 
-  private long observedSince(Outage outage) {
-    return lastGap.map(Gap::until).filter(end -> end - outage.since() > 0).orElse(outage.since());
+  /**
+   * Leaves a pause of this process out of all outages. The observation does not start over, because
+   * a speaker that is paused again and again would then never take over.
+   */
+  void skip(Duration pause) {
+    observedSince.replaceAll((node, since) -> since + pause.toNanos());
   }
 
   private boolean isProven(String node, Finding finding, Outage outage, long now) {
     return switch (finding) {
-      case SPEAKER_DOWN -> outage.proven() || now - observedSince(outage) >= proof.toNanos();
+      case SPEAKER_DOWN -> outage.proven() || now - observedSince.get(node) >= proof.toNanos();
       case DOUBTFUL -> outage.proven();
-      case DOWN -> outage.proven() || downtime(node).proves(observedSince(outage), proof, now);
+      case DOWN -> outage.proven() || downtime(node).proves(observedSince.get(node), proof, now);
       case UNANSWERED, FAILED -> true;
     };
   }

@@ -33,6 +33,12 @@ class ProofTest {
     probeKubelets(KubeletResult.ANSWERS);
   }
 
+  private void testKubeletPorts(boolean open) {
+    for (int tick = 0; tick < 2; tick++) {
+      nodes.awaitingConfirmation().forEach(report -> nodes.kubeletPort(report.node(), open));
+    }
+  }
+
   private void probeKubelets(KubeletResult result) {
     nodes.kubeletsToProbe().forEach(node -> nodes.kubelet(node.node(), result));
   }
@@ -165,11 +171,13 @@ class ProofTest {
       nodes.neighborProbe("a", false);
       assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.NODE_DOWN);
       now += Duration.ofSeconds(2).toNanos();
-      probeKubelets(KubeletResult.UNREACHABLE);
+      testKubeletPorts(false);
+      nodes.declaredDead(Set.of("a"));
       now += Duration.ofSeconds(2).toNanos();
 
-      probeKubelets(KubeletResult.ANSWERS);
+      testKubeletPorts(true);
 
+      assertThat(nodes.view().outages().get("a").speakerOnly()).isTrue();
       assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.SPEAKER_DOWN);
     }
   }
@@ -181,7 +189,7 @@ class ProofTest {
     for (int round = 0; round < 2; round++) {
       nodes.neighborProbe("a", false);
       nodes.view();
-      probeKubelets(KubeletResult.ANSWERS);
+      testKubeletPorts(true);
       nodes.view();
     }
 
