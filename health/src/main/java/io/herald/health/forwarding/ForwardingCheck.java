@@ -124,7 +124,7 @@ public final class ForwardingCheck {
   private void conclude(long now) {
     verdict.conclude(now);
     boolean suspected = verdict.failure().isPresent();
-    proof.setApiServerDown(verdict.hasLostReference());
+    proof.setApiServerDown(!verdict.hasReference(now));
     proof.update(topology, suspected, suspected && findings.hasSilentLink(), now);
   }
 

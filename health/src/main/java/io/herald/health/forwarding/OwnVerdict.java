@@ -334,27 +334,13 @@ final class OwnVerdict {
   }
 
   /**
-   * Returns whether the API server's Service has since stopped answering through the reference too,
-   * for all other speakers that probe this node. The API server itself is then probably down.
+   * Returns whether the API server's Service is known to work at the time {@code now}, because it
+   * still answers through the reference of a verdict. Call {@link #conclude} first.
    */
-  boolean hasLostReference() {
+  boolean hasReference(long now) {
     return verdicts.entrySet().stream()
         .filter(entry -> probedSince.containsKey(entry.getKey()))
-        .anyMatch(entry -> isSilentThrough(entry.getValue().reference(), entry.getKey()));
-  }
-
-  private boolean isSilentThrough(String node, Subject subject) {
-    List<String> others = probers(subject).stream().filter(other -> !other.equals(node)).toList();
-    return !others.isEmpty()
-        && others.stream()
-            .allMatch(
-                prober ->
-                    topology
-                        .findingsOf(prober)
-                        .anyMatch(
-                            path ->
-                                path.node().equals(node)
-                                    && path.address().equals(subject.address())));
+        .anyMatch(entry -> entry.getValue().confirmedAt() == now);
   }
 
   /**
