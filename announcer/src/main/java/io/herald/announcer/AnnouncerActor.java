@@ -311,7 +311,7 @@ public final class AnnouncerActor {
     }
     long since =
         before
-            .filter(own -> own.claim().equals(claim))
+            .filter(own -> own.claim().epoch() == highest)
             .map(AnnouncedAddress::since)
             .orElseGet(context::now);
     context.wire().announce(new AnnouncedAddress(claim, assignment, since));

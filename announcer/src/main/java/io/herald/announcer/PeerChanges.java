@@ -114,10 +114,11 @@ final class PeerChanges {
     states = health.states();
     NodeView before = tracker.peers().nodes();
     NodeView view = health.view();
-    tracker.updateNodes(view).forEach(node -> onNodeChanged(node, before.status(node), view));
+    tracker.updateNodes(view).forEach(node -> onNodeChanged(node, before, view));
   }
 
-  private void onNodeChanged(String node, NodeStatus before, NodeView view) {
+  private void onNodeChanged(String node, NodeView earlier, NodeView view) {
+    NodeStatus before = earlier.status(node);
     NodeStatus status = view.status(node);
     log.atInfo()
         .addKeyValue("node", node)
@@ -146,6 +147,18 @@ final class PeerChanges {
         }
         context.out().toController(ControllerCommand.Signal.REANNOUNCE, REANNOUNCE_AFTER);
       }
+    } else if (isLostAfterOwnOutage(node, earlier, view)) {
+      context.out().toController(ControllerCommand.Signal.REANNOUNCE, REANNOUNCE_AFTER);
     }
+  }
+
+  /**
+   * Returns whether a node has not returned after this one was cut off. It may have drawn this
+   * node's clients to itself in the meantime, and can no longer say so.
+   */
+  private boolean isLostAfterOwnOutage(String node, NodeView earlier, NodeView view) {
+    return earlier.awaited().contains(node)
+        && !view.awaited().contains(node)
+        && context.now() - view.entry(node).since() > REANNOUNCE_AFTER.toNanos();
   }
 }

@@ -13,7 +13,7 @@ import io.herald.model.plan.LinkSelection;
  * @param claim the address, this node's name and the epoch, as the other speakers are told them
  * @param assignment the address's assignment when it was announced, from the plan or from a
  *     hand-over
- * @param since when this node began to announce with this {@code claim}, by {@link System#nanoTime}
+ * @param since when this node began to announce with this epoch, by {@link System#nanoTime}
  * @param announcementsStopped whether this node only replies to clients and no longer sends
  *     gratuitous frames, so that another speaker can take the address
  */

@@ -1,5 +1,6 @@
 package io.herald.announcer.takeover;
 
+import io.herald.model.nodes.Outage;
 import java.time.Duration;
 
 /**
@@ -26,16 +27,21 @@ final class IsolationTracker {
   private boolean everIsolated;
   private long isolatedFrom;
   private long isolatedUntil;
+  private boolean reachedNoHost;
 
   /**
    * Records whether most of the nodes that this speaker watches seem dead at the time {@code now}.
+   *
+   * @param alone whether this node reaches no other host either
    */
-  void isolated(boolean nowIsolated, long now) {
+  void isolated(boolean nowIsolated, boolean alone, long now) {
     if (nowIsolated && !isolated && !isInOrJustAfterIsolation(now)) {
       isolatedFrom = now;
+      reachedNoHost = false;
     } else if (isolated && !nowIsolated) {
       isolatedUntil = now;
     }
+    reachedNoHost = nowIsolated ? alone : reachedNoHost;
     isolated = nowIsolated;
     everIsolated |= nowIsolated;
   }
@@ -53,6 +59,16 @@ final class IsolationTracker {
     return isInOrJustAfterIsolation(now)
         && isRecent(since, isolatedFrom)
         && (isolated || since - isolatedUntil <= 0);
+  }
+
+  /**
+   * Returns whether this node has just been cut off from all hosts for long enough to prove a
+   * failure. A node that has taken over from it was then right, even if it doubts that itself.
+   */
+  boolean hasFailed(long now) {
+    return reachedNoHost
+        && isInOrJustAfterIsolation(now)
+        && (isolated ? now : isolatedUntil) - isolatedFrom >= Outage.DEFAULT_PROOF.toNanos();
   }
 
   /**

@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
 /**
  * Provides this node's claims, the messages that tell other speakers which addresses it announces.
  * It derives them from the packet I/O's live state. A takeover that this node made while it seemed
- * cut off is marked "in doubt", so that it loses to an owner that never stopped.
+ * cut off is marked "in doubt", so that it loses to an owner that never stopped. So are all claims
+ * of a node that really was cut off, so that the epochs decide between the two.
  */
 public final class OwnClaims {
 
@@ -27,7 +28,9 @@ public final class OwnClaims {
 
   void updateIsolation(NodeView view) {
     boolean inDoubt = view.outages().values().stream().anyMatch(Outage::inDoubt);
-    isolation.isolated(inDoubt || view.isolatedSince().isPresent(), nanoTime.getAsLong());
+    boolean isolated = view.isolatedSince().isPresent();
+    boolean alone = isolated && view.awaited().containsAll(view.down());
+    isolation.isolated(inDoubt || isolated, alone, nanoTime.getAsLong());
   }
 
   /** Returns how this node announces the address, or empty if it does not answer for it. */
@@ -78,7 +81,9 @@ public final class OwnClaims {
   }
 
   Claim markedClaim(AnnouncedAddress own) {
-    boolean doubtful = own.isTakeover() && isolation.isInDoubt(own.since(), nanoTime.getAsLong());
+    long now = nanoTime.getAsLong();
+    boolean doubtful =
+        (own.isTakeover() && isolation.isInDoubt(own.since(), now)) || isolation.hasFailed(now);
     return own.claim().markedInDoubt(doubtful);
   }
 }

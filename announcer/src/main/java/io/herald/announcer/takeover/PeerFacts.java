@@ -125,18 +125,35 @@ public final class PeerFacts {
    * are to keep their addresses for now, for example because this node may be the one that is cut
    * off, are left out. So are the owner and the competitor while they {@linkplain #keeps keep} the
    * address. Their status is then unknown, and a node of unknown status is not replaced.
+   *
+   * <p>A standby that has come up during the owner's outage is left out too, and so is passed over.
+   * It has seen less of the outage, and would wait longer for the proof than this node.
    */
   Map<String, NodeStatus> takeoverStatuses(Assignment planned, Optional<Claim> competitor) {
     List<String> keeping =
         Stream.concat(planned.lastOwner().stream(), competitor.map(Claim::node).stream())
             .filter(holder -> keeps(planned, holder))
             .toList();
-    if (keeping.isEmpty()) {
+    List<String> late =
+        planned.lastOwner().stream()
+            .flatMap(owner -> Stream.ofNullable(nodes.outages().get(owner)))
+            .flatMap(outage -> upSince(outage.since(), planned))
+            .toList();
+    if (keeping.isEmpty() && late.isEmpty()) {
       return takeoverStatuses;
     }
     Map<String, NodeStatus> others = new HashMap<>(takeoverStatuses);
     keeping.forEach(others::remove);
+    late.forEach(others::remove);
     return others;
+  }
+
+  /** Returns the standbys that have come up after the time {@code since}. */
+  private Stream<String> upSince(long since, Assignment planned) {
+    return planned.candidates().stream()
+        .map(Candidate::node)
+        .filter(other -> nodes.status(other) == NodeStatus.UP)
+        .filter(other -> nodes.entry(other).since() - since > 0);
   }
 
   /** Returns whether a node is down, but may still keep its addresses. */

@@ -5,7 +5,6 @@ import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -48,8 +47,12 @@ final class ReceivedClaims {
    * yield.
    */
   void record(Claim claim, Optional<Claim> own) {
+    // The claim of a silent node counts only by its epoch, because that node cannot object.
+    Optional<Claim> silent =
+        suspended(claim.address()).filter(last -> last.epoch() > claim.epoch());
     boolean outranked =
-        Stream.concat(own.stream(), current(claim.address()).stream())
+        Stream.of(own, current(claim.address()), silent)
+            .flatMap(Optional::stream)
             .filter(known -> !known.node().equals(claim.node()))
             .anyMatch(known -> ClaimOrder.outranks(known, claim));
     if (!outranked) {
@@ -60,12 +63,13 @@ final class ReceivedClaims {
 
   /** Sets the claims of a node whose speaker has gone down aside; see {@link #suspended}. */
   void suspend(String node) {
-    for (IpAddress address : List.copyOf(claims.keySet())) {
-      if (claims.get(address).claim().node().equals(node)) {
-        recent(address).ifPresent(claim -> suspended.put(address, claim));
-        claims.remove(address);
-      }
-    }
+    claims.forEach(
+        (address, received) -> {
+          if (received.claim().node().equals(node)) {
+            recent(address).ifPresent(claim -> suspended.put(address, claim));
+          }
+        });
+    claims.values().removeIf(received -> received.claim().node().equals(node));
   }
 
   /** Forgets the suspended claims of a node whose outage has ended or is proven. */

@@ -107,7 +107,11 @@ public final class Takeover {
     Claim planned = new Claim(assignment.address(), owner(), assignment.epoch(), false);
     boolean confirmed =
         assignment.isOwnedBy(situation.node()) && assignment.epoch() >= situation.ownEpoch();
-    Claim effectiveClaim = situation.ownClaim().filter(own -> !confirmed).orElse(planned);
+    Claim effectiveClaim =
+        situation
+            .ownClaim()
+            .map(own -> confirmed ? planned.markedInDoubt(own.inDoubt()) : own)
+            .orElse(planned);
     return situation
         .competitor()
         .filter(competitor -> ClaimOrder.outranks(competitor, effectiveClaim));
