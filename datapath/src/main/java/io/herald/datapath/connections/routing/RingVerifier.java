@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  *
  * <p>A silent member stays until the silent-node timeout. Packets for it and for the nodes after it
  * are lost meanwhile and TCP retransmits them, so a short outage resets no connection. The timeout
- * does not run while this node may be the one that is cut off. Not thread-safe.
+ * does not run while this node may be the one that is cut off. A member whose outage is proven
+ * leaves sooner, if it has been mostly silent. Not thread-safe.
  */
 public final class RingVerifier {
 
@@ -77,6 +78,12 @@ public final class RingVerifier {
     Duration unprobed = Duration.ZERO;
 
     Duration silent = Duration.ZERO;
+
+    /**
+     * How much longer this peer has recently been silent than it has answered, whatever the cause.
+     */
+    Duration mostlySilent = Duration.ZERO;
+
     Duration unlisted = Duration.ZERO;
 
     /**
@@ -195,7 +202,11 @@ public final class RingVerifier {
       boolean answered =
           !Collections.disjoint(returned, tracked.peer.macs()) && !nodes.failsKubeletCheck(node);
       tracked.silent = answered || timeoutSuspended ? Duration.ZERO : tracked.silent.plus(missed);
-      boolean lost = tracked.member && tracked.silent.compareTo(timeout) >= 0;
+      tracked.mostlySilent =
+          clamp(answered ? tracked.mostlySilent.minus(elapsed) : tracked.mostlySilent.plus(missed));
+      // The outage alone is not enough, because a takeover delay of zero proves any silence.
+      boolean failed = !answered && nodes.hasFailed(node) && tracked.mostlySilent.equals(timeout);
+      boolean lost = tracked.member && (failed || tracked.silent.compareTo(timeout) >= 0);
       tracked.blocked =
           answered || timeoutSuspended || !shouldAnswer(tracked.peer, nodes)
               ? Duration.ZERO
@@ -215,6 +226,10 @@ public final class RingVerifier {
     if (!hasAddressRings() || ++round % peers.size() == 0) {
       reportedNodes = verifiedNodes();
     }
+  }
+
+  private Duration clamp(Duration time) {
+    return time.isNegative() ? Duration.ZERO : Collections.min(List.of(time, timeout));
   }
 
   /**
