@@ -34,10 +34,10 @@ final class ProxyOutages {
   static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
   /**
-   * How long rules may be broken before their address moves at any cost. A proxy whose new image
-   * has to be pulled is usually back within this time.
+   * How long a proxy must have been down before an address with broken rules moves at any cost. A
+   * proxy whose new image has to be pulled is usually back within this time.
    */
-  static final Duration BROKEN_TIMEOUT = Duration.ofSeconds(60);
+  static final Duration DEAD_TIMEOUT = Duration.ofSeconds(60);
 
   /** An address that a proxy forwards to a Service, which is identified by its UID. */
   private record Rule(ServiceKey service, String uid, IpAddress address) {}
@@ -64,6 +64,9 @@ final class ProxyOutages {
 
   private final Map<String, Outage> outages = new HashMap<>();
 
+  /** The time since which each node's proxy has been down while another one was healthy. */
+  private final Map<String, Long> downSince = new HashMap<>();
+
   /** The time since which each node's proxy has not been known to be healthy. */
   private final Map<String, Long> unconfirmedSince = new HashMap<>();
 
@@ -79,9 +82,11 @@ final class ProxyOutages {
     unconfirmedSince.keySet().retainAll(snapshot.nodes().keySet());
     unconfirmedSince.keySet().removeAll(proxies.healthy());
     outages.keySet().retainAll(unconfirmedSince.keySet());
+    downSince.keySet().retainAll(unconfirmedSince.keySet());
     if (proxies.healthy().isEmpty()) {
       // The waits start again when the first proxy recovers. Otherwise its node would get all
       // addresses, although the other proxies are about to recover too.
+      downSince.clear();
       for (Outage outage : outages.values()) {
         outage.outdatedSince().clear();
         outage.brokenSince().clear();
@@ -121,6 +126,7 @@ final class ProxyOutages {
     Set<IpAddress> current = new HashSet<>();
     outage.rules().forEach(rule -> current.add(rule.address()));
     Set<IpAddress> doubtful = new HashSet<>(current);
+    boolean dead = now - downSince.computeIfAbsent(node, unused -> now) >= DEAD_TIMEOUT.toNanos();
     for (Service service : snapshot.services().values()) {
       ServiceKey key = service.key();
       if (changedAt.getOrDefault(key, now) - outage.syncedAt() < 0) {
@@ -133,7 +139,8 @@ final class ProxyOutages {
       if (!failsClients(node, outage, ProxyRules.of(service, snapshot))) {
         outage.brokenSince().remove(key);
       } else if (now - outage.brokenSince().computeIfAbsent(key, unused -> now)
-          >= BROKEN_TIMEOUT.toNanos()) {
+              >= GRACE_PERIOD.toNanos()
+          && dead) {
         ProxyRules.addresses(service).forEach(doubtful::remove);
       }
     }
