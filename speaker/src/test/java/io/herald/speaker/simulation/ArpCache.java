@@ -31,6 +31,8 @@ public final class ArpCache {
   private final World world;
   private final Map<IpAddress, Entry> entries = new HashMap<>();
 
+  private final Map<Map.Entry<IpAddress, Machine>, Long> arrivedAt = new HashMap<>();
+
   ArpCache(World world) {
     this.world = world;
   }
@@ -83,6 +85,12 @@ public final class ArpCache {
     Entry entry = entries.get(address);
     if (entry != null && entry.machine != machine) {
       entries.put(address, new Entry(machine, world.now));
+      arrivedAt.put(Map.entry(address, machine), world.now);
     }
+  }
+
+  /** Returns whether a machine has drawn the clients of an address to itself after a time. */
+  public boolean hasArrived(IpAddress address, Machine machine, long after) {
+    return arrivedAt.getOrDefault(Map.entry(address, machine), Long.MIN_VALUE) > after;
   }
 }

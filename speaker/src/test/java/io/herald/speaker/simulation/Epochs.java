@@ -63,6 +63,14 @@ final class Epochs {
     }
   }
 
+  /** Forgets the addresses that have left a speaker's plan, because their epochs start again. */
+  void planChanged(Speaker speaker, Plan plan) {
+    least
+        .computeIfAbsent(speaker, any -> new HashMap<>())
+        .keySet()
+        .retainAll(plan.assignments().keySet());
+  }
+
   /** Determines which epochs are settled now. */
   void look() {
     List<Speaker> speakers = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.NodeRulesStatus;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -82,6 +83,8 @@ public final class Machine {
   /** The boot in which a process last wrote its state folder, which is in memory. */
   private int storedInBoot;
 
+  private Plan stored = Plan.EMPTY;
+
   private boolean catchesUp;
   private final List<Runnable> backlog = new ArrayList<>();
 
@@ -111,7 +114,9 @@ public final class Machine {
       return;
     }
     Speaker earlier = storedInBoot == boots && powered ? speaker : null;
-    Plan stored = cluster.plan();
+    // A process that has ended before it read a plan leaves the stored one as it was.
+    boolean hadPlan = !cluster.plan().version().equals(PlanVersion.NONE);
+    stored = earlier == null ? Plan.EMPTY : hadPlan ? cluster.plan() : stored;
     cluster = new ClusterState();
     boot();
     running = true;

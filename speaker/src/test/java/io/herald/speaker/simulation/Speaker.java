@@ -236,6 +236,7 @@ public final class Speaker {
   }
 
   private void onPlan(Plan plan) {
+    world.epochs.planChanged(this, plan);
     tell(new ControllerCommand.PlanChanged(plan));
     health.onPlan(plan);
     world.publish(observer -> observer.planChanged(this, plan));

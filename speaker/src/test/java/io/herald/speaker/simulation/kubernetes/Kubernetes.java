@@ -44,6 +44,11 @@ public final class Kubernetes {
 
   final List<Consumer<Pod>> markListeners = new ArrayList<>();
 
+  /**
+   * The time of the latest attempt that an interrupted connection to the API server has planned.
+   */
+  long interruptedUntil;
+
   private int names;
 
   /** Creates a cluster with a Node for each machine, and without applications. */
@@ -92,6 +97,11 @@ public final class Kubernetes {
   /** Returns the longest time from a pod's change until the allocator and all proxies know it. */
   public long reactionTime() {
     return (Kubelet.LAG + sliceLag + watchLag + proxyLag) * MS;
+  }
+
+  /** Returns whether a kubelet, a kube-proxy or a watch has yet to reconnect after a fault. */
+  public boolean isCatchingUp() {
+    return world.now < interruptedUntil;
   }
 
   public ClusterNode node(Machine machine) {

@@ -61,6 +61,7 @@ final class Lag {
   private void deliver() {
     if (!passes.getAsBoolean()) {
       deliverAt(cluster.world.now + retry);
+      cluster.interruptedUntil = Math.max(cluster.interruptedUntil, cluster.world.now + retry);
       retry = Math.min(2 * retry, LAST_RETRY);
       return;
     }

@@ -125,7 +125,7 @@ final class Availability {
         return true;
       }
     }
-    return false;
+    return !world.kubernetes.api.isUp() || world.kubernetes.isCatchingUp();
   }
 
   private boolean couldServe(Machine other) {

@@ -3,8 +3,11 @@ package io.herald.speaker.simulation.traffic;
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.speaker.simulation.ArpCache;
+import io.herald.speaker.simulation.Observer;
+import io.herald.speaker.simulation.Speaker;
 import io.herald.speaker.simulation.Violation;
 import io.herald.speaker.simulation.World;
 import io.herald.speaker.simulation.kubernetes.LoadBalancer;
@@ -52,6 +55,14 @@ public final class Clients {
     arp = world.newArpCache();
     reasons = new Reasons(world);
     world.kubernetes.onMark(this::marked);
+    // A reason for a move can last for less than the time between two requests.
+    world.observe(
+        new Observer() {
+          @Override
+          public void planChanged(Speaker speaker, Plan plan) {
+            reasons.look();
+          }
+        });
     world.after(0, this::step);
   }
 

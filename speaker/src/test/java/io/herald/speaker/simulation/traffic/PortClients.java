@@ -12,6 +12,7 @@ import io.herald.speaker.simulation.kubernetes.LoadBalancer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one port of a Service at one address. */
@@ -135,6 +136,13 @@ final class PortClients {
   /** Returns the machine to which the clients send their packets now, if ARP names one. */
   @Nullable Machine target() {
     return all.arp.resolve(address).orElse(null);
+  }
+
+  /** Returns the present target, and the machines to which the address has moved since a time. */
+  Stream<Machine> targetsSince(long time) {
+    Machine target = target();
+    return world.machines.stream()
+        .filter(machine -> machine == target || all.arp.hasArrived(address, machine, time));
   }
 
   /** Returns whether the machine to which the clients send could serve a new one. */

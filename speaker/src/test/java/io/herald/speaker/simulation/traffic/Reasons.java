@@ -131,7 +131,10 @@ final class Reasons {
         || hasFailed(session.socket.pod().node.machine, podProof, since)
         || mayLeave(session.node, session, since)
         || mayLeave(session.announcer, session, since)
-        || mayArrive(session.clients.target(), session, since);
+        || session
+            .clients
+            .targetsSince(session.answeredAt)
+            .anyMatch(node -> mayArrive(node, session, since));
   }
 
   /** Returns whether an allocator can learn of a changed Service and tell all speakers. */
@@ -154,7 +157,7 @@ final class Reasons {
         || sharers(session).anyMatch(service -> held(Fact.LACKS_POD, node, service, since));
   }
 
-  private boolean mayArrive(@Nullable Machine node, Session session, long since) {
+  private boolean mayArrive(Machine node, Session session, long since) {
     boolean followsPods =
         session.socket.pod().node.machine == node
             && !(world.nodeRules && session.kind.isTcp())

@@ -1,6 +1,5 @@
 package io.herald.speaker.simulation.traffic;
 
-import static io.herald.speaker.simulation.VirtualTime.MS;
 import static io.herald.speaker.simulation.kubernetes.LoadBalancer.DNS_TCP;
 import static io.herald.speaker.simulation.kubernetes.LoadBalancer.DNS_UDP;
 import static io.herald.speaker.simulation.kubernetes.LoadBalancer.GAME;
@@ -21,12 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients see of single faults, in a cluster of three nodes with the default settings. */
 @Tag("simulation")
-class SingleFaultsTest {
-  private static final long SEED = Long.getLong("simulation.seed", 1);
-
-  private World world;
-  private Clients clients;
-
+class SingleFaultsTest extends Scenario {
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
   void briefSilences_disturbNoSession_andMarkNoPod(boolean nodeRules, boolean ofTheOwner) {
@@ -136,47 +130,5 @@ class SingleFaultsTest {
     run(30_000);
 
     assertThat(finish().failedRequests).isBetween(1, 20 * service.ports.size());
-  }
-
-  private Deployment deployEverywhere(boolean nodeRules) {
-    world = new World(SEED, 3, nodeRules);
-    return world.kubernetes.deploy(world.kubernetes.nodes);
-  }
-
-  private LoadBalancer expose(Deployment app, ServicePort... ports) {
-    return world.kubernetes.expose(app, List.of(ports), service -> {});
-  }
-
-  private void start() {
-    run(25_000);
-    clients = world.traffic.measure(Clients.Load.MEASURED);
-    run(1000);
-    assertThat(clients.tally.failedRequests).as("before the fault").isZero();
-  }
-
-  private Tally finish() {
-    clients.finish();
-    assertThat(clients.violations.stream().limit(3))
-        .as("%s%n%s", clients.tally, world.timeline)
-        .isEmpty();
-    return clients.tally;
-  }
-
-  private Machine owner(LoadBalancer service) {
-    return clients.arp.resolve(service.address).orElseThrow();
-  }
-
-  private Machine otherThan(Machine machine) {
-    return world.machines.get((machine.index + 1) % world.machines.size());
-  }
-
-  private void silence(Machine machine, int millis) {
-    machine.silent(true);
-    run(millis);
-    machine.silent(false);
-  }
-
-  private void run(int millis) {
-    world.run(millis * MS);
   }
 }
