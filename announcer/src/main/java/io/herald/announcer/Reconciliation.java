@@ -90,6 +90,10 @@ final class Reconciliation {
           situation.ownClaim().isEmpty()
               && situation.competitor().isEmpty()
               && situation.probe() == LanProbeState.NOT_PROBED;
+      if (situation.ownClaim().isPresent()
+          && situation.assignment().flatMap(Assignment::owner).isEmpty()) {
+        context.wire().release(address);
+      }
       situation.ownClaim().ifPresent(claim -> stop(claim, decision.reason()));
       if (steady) {
         tellPrestarted(address, AnnouncerActor.Stop.INSTANCE);

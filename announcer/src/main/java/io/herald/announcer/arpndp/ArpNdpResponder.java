@@ -80,9 +80,9 @@ public final class ArpNdpResponder {
    * Creates a responder.
    *
    * @param entries the addresses that this node answers for
-   * @param watched tests whether this node is a standby for an address or is probing it. Requests
-   *     for such an address are not answered, but its clients are recorded and its use by other
-   *     hosts is reported
+   * @param watched tests whether this node is a standby for an address, is probing it or has just
+   *     released it. Requests for such an address are not answered, but its clients are recorded
+   *     and its use by other hosts is reported
    * @param speakers tests whether a MAC address belongs to a speaker's node
    */
   public ArpNdpResponder(

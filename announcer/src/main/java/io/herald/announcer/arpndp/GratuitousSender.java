@@ -42,10 +42,10 @@ public final class GratuitousSender {
   private static final int MAX_TOTAL_CLIENTS = 2048;
 
   /**
-   * The minimum time between two announcements that defend an address against a conflicting host
-   * (RFC 5227, 2.4).
+   * The number of refreshes that only ask for an address after another host has used it. Each reply
+   * starts the count again, and one of them may be lost.
    */
-  private static final long DEFENSE_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final int QUIET_REFRESHES = 2;
 
   /**
    * The limit for the frames per second of all addresses together. The first announcement of an
@@ -69,6 +69,10 @@ public final class GratuitousSender {
     long due;
     long askedAt;
     boolean cancelled;
+
+    /** How many more refreshes announce nothing, because another host uses the address. */
+    int quietRefreshes;
+
     @Nullable List<ClientCache.Client> unconfirmed;
 
     Series(WireEntry entry, FramePort port, ArpBudget arpBudget, long now) {
@@ -101,7 +105,6 @@ public final class GratuitousSender {
   /** One queue for each budget, so that a port that has to wait does not hold up the others. */
   private final Map<ArpBudget, PriorityQueue<Series>> repeats = new HashMap<>();
 
-  private final Map<Key, Long> defendedAt = new HashMap<>();
   private final SplittableRandom jitter = new SplittableRandom();
   private final long refreshNanos;
   private final TokenBucket budget;
@@ -150,9 +153,6 @@ public final class GratuitousSender {
         start(key, entry, now);
       }
     }
-    if (entry == null) {
-      defendedAt.keySet().removeIf(key -> key.address.equals(address));
-    }
   }
 
   /**
@@ -174,7 +174,6 @@ public final class GratuitousSender {
         cancel(key);
       }
     }
-    defendedAt.keySet().removeIf(key -> key.port == port);
   }
 
   private void start(Key key, WireEntry entry, long now) {
@@ -198,18 +197,27 @@ public final class GratuitousSender {
   }
 
   /**
-   * Defends an address against a conflicting host with one gratuitous announcement, at most once in
-   * {@link #DEFENSE_INTERVAL_NANOS} for each interface (RFC 5227, 2.4 c). Nothing is sent if this
-   * node does not announce the address on {@code port}.
+   * Defends an address with one gratuitous announcement when a conflict begins, and stops
+   * announcing it while the conflict lasts. The other host may be the cluster to which the address
+   * is moving, so clients that have followed it stay there. Nothing is sent if this node does not
+   * announce the address on {@code port}.
    */
   public void defend(WireEntry entry, FramePort port, long now) {
-    Key key = new Key(entry.address, port);
-    Long last = defendedAt.get(key);
-    Series running = series.get(key);
-    if (running != null && (last == null || now - last >= DEFENSE_INTERVAL_NANOS)) {
-      defendedAt.put(key, now);
-      count(running, sendGratuitous(entry, port), now);
+    Series running = series.get(new Key(entry.address, port));
+    if (running != null) {
+      if (running.quietRefreshes == 0) {
+        count(running, sendGratuitous(entry, port), now);
+      }
+      running.quietRefreshes = QUIET_REFRESHES;
     }
+  }
+
+  /**
+   * Returns whether this node announces the address on {@code port}, and another host uses it too.
+   */
+  public boolean isInConflict(IpAddress address, FramePort port) {
+    Series running = series.get(new Key(address, port));
+    return running != null && running.quietRefreshes > 0;
   }
 
   /**
@@ -330,6 +338,10 @@ public final class GratuitousSender {
   private static int refresh(Series series) {
     conflictCheck(series.entry.address, series.port)
         .ifPresent(frame -> series.port.send(frame.encode()));
+    if (series.quietRefreshes > 0) {
+      series.quietRefreshes--;
+      return 1;
+    }
     return 1 + sendGratuitous(series.entry, series.port);
   }
 
@@ -338,7 +350,7 @@ public final class GratuitousSender {
    * conflicting host answers. The result is empty if the interface has no IPv4 address or, for
    * IPv6, no link-local address.
    */
-  private static Optional<EthernetFrame> conflictCheck(IpAddress address, FramePort port) {
+  static Optional<EthernetFrame> conflictCheck(IpAddress address, FramePort port) {
     return port.link().subnets().stream()
         .map(Cidr::address)
         .filter(own -> address.isIpv4() ? own.isIpv4() : own.isLinkLocal())

@@ -53,6 +53,12 @@ public interface AddressWire {
   void withdraw(IpAddress address);
 
   /**
+   * Tells the packet I/O that no node takes over an address which is about to be withdrawn. If
+   * another host turns out to have it, this node sends the remaining clients there.
+   */
+  default void release(IpAddress address) {}
+
+  /**
    * Replaces the set of addresses for which this node is a standby. For these addresses the node
    * joins the IPv6 solicited-node groups in advance, so that switches deliver solicitations from
    * the first moment of a takeover. It also records which clients send requests, so that it can

@@ -2,8 +2,10 @@ package io.herald.announcer.wire;
 
 import io.herald.announcer.arpndp.FramePort;
 import io.herald.announcer.arpndp.GratuitousSender;
+import io.herald.announcer.arpndp.ReleasedAddresses;
 import io.herald.announcer.arpndp.WireEntry;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +14,14 @@ import java.util.function.Supplier;
 
 /**
  * Starts and stops the gratuitous announcements of a {@link GratuitousSender} when this node's
- * addresses or open interfaces change. All methods except {@link #onReclaim} must be called on the
- * {@code SenderThread}.
+ * addresses or open interfaces change. All methods except {@link #onReclaim} and {@link
+ * #isReleased} must be called on the {@code SenderThread}.
  */
 final class Announcements {
   private final Map<IpAddress, WireEntry> entries;
   private final Supplier<Collection<LinkCapture>> ports;
   private final GratuitousSender sender;
+  private final ReleasedAddresses released;
   private final Predicate<IpAddress> hasVirtualMac;
   private volatile Runnable reclaim = () -> {};
 
@@ -26,10 +29,12 @@ final class Announcements {
       Map<IpAddress, WireEntry> entries,
       Supplier<Collection<LinkCapture>> ports,
       GratuitousSender sender,
+      ReleasedAddresses released,
       Predicate<IpAddress> hasVirtualMac) {
     this.entries = entries;
     this.ports = ports;
     this.sender = sender;
+    this.released = released;
     this.hasVirtualMac = hasVirtualMac;
   }
 
@@ -48,7 +53,32 @@ final class Announcements {
    */
   void sync(IpAddress address) {
     reclaimVirtualMac(address);
-    sender.sync(address, entries.get(address), ports.get(), System.nanoTime());
+    WireEntry entry = entries.get(address);
+    if (entry != null) {
+      released.remove(address);
+    } else if (released.contains(address)) {
+      ports.get().stream()
+          .filter(port -> sender.isInConflict(address, port))
+          .forEach(port -> released.askForHolder(address, port));
+    }
+    sender.sync(address, entry, ports.get(), System.nanoTime());
+  }
+
+  void release(IpAddress address) {
+    released.add(address, System.nanoTime());
+  }
+
+  boolean isReleased(IpAddress address) {
+    return released.contains(address);
+  }
+
+  /** Handles the sign that another host has an address which this node has released. */
+  void onNewHolder(IpAddress address, FramePort port, MacAddress holder, boolean isSpeaker) {
+    if (isSpeaker) {
+      released.remove(address);
+    } else if (!entries.containsKey(address)) {
+      released.announceHolder(address, port, holder);
+    }
   }
 
   void restart(IpAddress address) {
@@ -77,7 +107,7 @@ final class Announcements {
   }
 
   long pump(long now) {
-    return sender.pump(now);
+    return Math.min(sender.pump(now), released.pump(now));
   }
 
   private void reclaimVirtualMac(IpAddress address) {

@@ -78,7 +78,13 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
       }
     }
     long now = System.nanoTime();
-    foreignClaims.claimed(port, address, mac, speakers.contains(mac, now), evidence, now);
+    boolean isSpeaker = speakers.contains(mac, now);
+    foreignClaims.claimed(port, address, mac, isSpeaker, evidence, now);
+    if (evidence != HolderEvidence.PROBE && announcements.isReleased(address)) {
+      thread.accept(
+          List.of(port, address, isSpeaker),
+          () -> announcements.onNewHolder(address, port, mac, isSpeaker));
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.herald.announcer.arpndp.FramePort;
 import io.herald.announcer.arpndp.GratuitousSender;
 import io.herald.announcer.arpndp.GroupReports;
 import io.herald.announcer.arpndp.PacketCeiling;
+import io.herald.announcer.arpndp.ReleasedAddresses;
 import io.herald.announcer.arpndp.SpeakerMacs;
 import io.herald.announcer.arpndp.VirtualMacFrames;
 import io.herald.announcer.arpndp.WireEntry;
@@ -132,7 +133,13 @@ public final class Wire implements LanHostProbes, AutoCloseable {
     // Create the components that probe for, announce and answer for this node's addresses.
     probes = new AddressProbes(ceiling);
     var sender = new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime());
-    announcements = new Announcements(entries, ports::openPorts, sender, virtualMacs::isWanted);
+    announcements =
+        new Announcements(
+            entries,
+            ports::openPorts,
+            sender,
+            new ReleasedAddresses(ceiling),
+            virtualMacs::isWanted);
     var captured =
         new CaptureHandler(
             entries,
@@ -425,7 +432,9 @@ public final class Wire implements LanHostProbes, AutoCloseable {
   }
 
   private boolean isWatched(IpAddress address) {
-    return subscriptions.isStandby(address) || probes.isProbing(address);
+    return subscriptions.isStandby(address)
+        || probes.isProbing(address)
+        || announcements.isReleased(address);
   }
 
   private final class LinkEvents implements LinkPorts.Events {

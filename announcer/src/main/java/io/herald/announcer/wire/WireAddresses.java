@@ -87,6 +87,11 @@ record WireAddresses(
   }
 
   @Override
+  public void release(IpAddress address) {
+    thread.execute(() -> announcements.release(address));
+  }
+
+  @Override
   public void reannounce(IpAddress address) {
     thread.execute(() -> announcements.restart(address));
   }

@@ -258,15 +258,19 @@ class GratuitousSenderTest {
   }
 
   @Test
-  void defense_isOneAnnouncementInTenSeconds() {
+  void conflict_isDefendedOnce_andRefreshesAnnounceOnlyAfterItHasEnded() {
     WireEntry answer = announce(V4);
     runUntil(6000);
-    int before = port.sent.size();
-    announcements.defend(answer, port, now);
-    announcements.defend(answer, port, now + 9999 * MILLI);
-    assertThat(port.sent).hasSize(before + 1);
-    announcements.defend(answer, port, now + 10_000 * MILLI);
-    assertThat(port.sent).hasSize(before + 2);
+    EthernetFrame gratuitous = ArpPacket.gratuitousRequest(RecordingPort.MAC, V4);
+
+    for (int second = 6; second < 600; second += 40) {
+      announcements.defend(answer, port, now);
+      runUntil((second + 40) * 1000L);
+    }
+    assertThat(timesOf(gratuitous).filter(at -> at >= 6000)).containsExactly(6000L);
+
+    runUntil(606_000 + 3 * 75_000);
+    assertThat(timesOf(gratuitous).filter(at -> at > 6000)).isNotEmpty();
   }
 
   @Test

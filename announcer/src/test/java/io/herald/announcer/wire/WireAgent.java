@@ -85,6 +85,7 @@ public final class WireAgent implements WireListener {
       case "announce-many" -> announceMany(wire, IpRange.parse(words[1]));
       case "withdraw-many" -> withdrawMany(wire, IpRange.parse(words[1]));
       case "withdraw" -> wire.addresses().withdraw(address(words));
+      case "release" -> wire.addresses().release(address(words));
       case "stop-announcing" -> wire.addresses().stopAnnouncing(address(words));
       case "retire" -> retire(wire, address(words), true);
       case "unretire" -> retire(wire, address(words), false);

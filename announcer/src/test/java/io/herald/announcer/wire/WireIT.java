@@ -178,6 +178,28 @@ class WireIT {
     assertThat(gratuitous(lan.nodeA.ask("stats " + V4))).isEqualTo(announced + 1);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {V4, V6})
+  void released_nodeFindsAnotherHost_clientIsSentThere(String address) {
+    lan.nodeA.ask("announce " + address);
+    lan.clientResolves(address, Lan.MAC_A);
+    lan.nodeA.ask("release " + address);
+    lan.nodeA.ask("withdraw " + address);
+    String own = address + (address.equals(V4) ? "/32" : "/128 nodad") + " dev eth0";
+    lan.b.ip("addr add " + own);
+    try {
+      // The node's kernel asks for the address as it does to forward a client's packet.
+      lan.a.ip("neigh replace " + address + " dev eth0 use");
+
+      await()
+          .atMost(Duration.ofSeconds(3))
+          .untilAsserted(() -> assertThat(lan.client.neighbor(address)).contains(Lan.MAC_B));
+    } finally {
+      lan.b.ip("addr del " + own.replace(" nodad", ""));
+      lan.a.ip("neigh flush all");
+    }
+  }
+
   @Test
   void knownSpeakersAnnouncement_isReportedAsSuch_andNotDefended() {
     lan.nodeA.ask("speakers " + Lan.MAC_B);
