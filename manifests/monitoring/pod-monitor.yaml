@@ -16,6 +16,10 @@ spec:
   podMetricsEndpoints:
     - port: management
       path: /metrics
+      scheme: https
+      # The speakers' certificate changes with their key, and the operator can take days to read a changed Secret.
+      tlsConfig:
+        insecureSkipVerify: true
       authorization:
         credentials:
           name: herald-token

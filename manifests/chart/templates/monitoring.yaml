@@ -5,7 +5,7 @@
 {{- if $monitor.enabled }}
 {{- $about := $monitor.speaker | default $monitor }}
 {{- $token := dict "credentials" (dict "name" "herald-token" "key" "token") }}
-{{- $endpoint := dict "port" "management" "path" "/metrics" "authorization" $token }}
+{{- $endpoint := dict "port" "management" "path" "/metrics" "authorization" $token "scheme" "https" "tlsConfig" (dict "insecureSkipVerify" true) }}
 {{- range $field := list "interval" "relabelings" "metricRelabelings" }}
 {{- with get $monitor $field }}
 {{- $_ := set $endpoint $field . }}

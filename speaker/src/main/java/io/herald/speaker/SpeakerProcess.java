@@ -311,7 +311,7 @@ public final class SpeakerProcess implements SpeakerControl {
                 CompletableFuture.completedFuture(
                     startTimeout(deadline, TERMINATION_TIMEOUT_SECONDS)));
     MetricsPort.open(system, context.settings(), context.metrics());
-    ManagementPort.open(system, context.settings().network());
+    ManagementPort.open(system, context.settings().network(), context.keys());
     JoinQueue.enter(
         system.classicSystem(),
         context.settings().bootstrap(),

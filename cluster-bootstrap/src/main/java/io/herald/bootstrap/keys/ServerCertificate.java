@@ -6,9 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.security.GeneralSecurityException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +18,7 @@ public final class ServerCertificate {
 
   private final Path folder;
 
-  private SSLContext context;
+  private SpeakerKey key;
   private FileTime modifiedAt;
 
   /**
@@ -34,7 +31,7 @@ public final class ServerCertificate {
 
     try {
       modifiedAt = lastModified();
-      context = read();
+      key = read();
     } catch (IOException e) {
       throw new StartException(
           ExitCode.CONFIG, "herald.metrics.tls-folder: " + folder + ": " + e.getMessage(), e);
@@ -45,23 +42,16 @@ public final class ServerCertificate {
     return Files.getLastModifiedTime(folder.resolve("tls.crt"));
   }
 
-  private SSLContext read() throws IOException {
-    SpeakerKey key = new KeyFolder(folder).read().newest();
-    try {
-      SSLContext newContext = SSLContext.getInstance("TLS");
-      newContext.init(SingleKeyManager.managers(key), null, null);
-      return newContext;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("the certificate cannot be used: " + e.getMessage(), e);
-    }
+  private SpeakerKey read() throws IOException {
+    return new KeyFolder(folder).read().newest();
   }
 
-  /** Returns the TLS engine for a new connection. */
-  public synchronized SSLEngine engine() {
+  /** Returns the key for a new connection. */
+  public synchronized SpeakerKey current() {
     try {
       FileTime modified = lastModified();
       if (!modified.equals(modifiedAt)) {
-        context = read();
+        key = read();
         modifiedAt = modified;
       }
     } catch (IOException e) {
@@ -70,8 +60,6 @@ public final class ServerCertificate {
           .addKeyValue("reason", e.getMessage())
           .log("cannot reload the certificate; keeping the previous one");
     }
-    SSLEngine engine = context.createSSLEngine();
-    engine.setUseClientMode(false);
-    return engine;
+    return key;
   }
 }

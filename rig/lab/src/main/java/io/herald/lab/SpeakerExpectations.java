@@ -1,6 +1,7 @@
 package io.herald.lab;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Host;
@@ -10,6 +11,7 @@ import io.herald.lab.node.Node;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,8 +62,17 @@ public class SpeakerExpectations {
    * @param path the path, including the leading slash
    */
   public static String ask(Node node, String path) {
+    return ask(node, path, GET_LIMIT);
+  }
+
+  /** Like {@link #ask(Node, String)}, with another timeout. */
+  public static String ask(Node node, String path, Duration limit) {
     try {
-      return Pages.get(node.host().namespace(), "http://127.0.0.1:8558" + path, GET_LIMIT);
+      return Pages.get(
+          node.host().namespace(),
+          "http://127.0.0.1:8558" + path,
+          Map.of(SpeakerKey.TOKEN_HEADER, node.speakerToken()),
+          limit);
     } catch (LabException e) {
       // The node is powered off.
       return "";

@@ -70,6 +70,7 @@ final class Speakers {
       environment.put("HERALD_KUBERNETES_KUBECONFIG", controlPlane.speakersKubeconfig().toString());
       environment.put("HERALD_CLUSTER_STATE_FOLDER", node.memory().toString());
       environment.put("HERALD_ENCRYPTION_FOLDER", keys.toString());
+      node.setSpeakerToken(() -> SpeakerToken.of(keys));
       routers
           .map(folder -> folder.resolve(node.name()))
           .ifPresent(

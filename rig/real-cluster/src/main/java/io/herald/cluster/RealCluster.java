@@ -6,6 +6,7 @@ import io.herald.lab.KeptLogs;
 import io.herald.lab.Kubectl;
 import io.herald.lab.Lab;
 import io.herald.lab.Opened;
+import io.herald.lab.SpeakerToken;
 import io.herald.lab.fault.NodeSoftware;
 import io.herald.lab.fault.Rig;
 import io.herald.lab.fault.RigObserver;
@@ -28,8 +29,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
@@ -51,6 +54,7 @@ public final class RealCluster implements Rig, AutoCloseable {
   private final LabDirectory directory;
   private final Lan lan;
   private final List<Node> nodes;
+  private final Map<Node, ProcessHandle> speakers = new ConcurrentHashMap<>();
   private final List<Machine> machines = new ArrayList<>();
   private final Set<Path> images = new CopyOnWriteArraySet<>();
   private final Credentials credentials = new Credentials();
@@ -160,11 +164,23 @@ public final class RealCluster implements Rig, AutoCloseable {
     for (int i = 1; i <= number; i++) {
       all.add(new Node(lan.host(HostNames.node(i)), i, logs));
     }
+    all.forEach(node -> node.setSpeakerToken(() -> speakerToken(node)));
     all.parallelStream()
         .forEach(network.hasCilium() ? Node::bootWithoutPodNetwork : node -> node.boot(all));
     // These routes carry traffic between pods and the API server, in both directions.
     all.forEach(node -> routePods(lan.host(HostNames.API), node));
     return List.copyOf(all);
+  }
+
+  /** Reads the key that a node's speaker has cached in its state directory. */
+  private String speakerToken(Node node) {
+    return Optional.ofNullable(
+            speakers.compute(
+                node,
+                (same, known) ->
+                    known != null && known.isAlive() ? known : speakerProcess(node).orElse(null)))
+        .map(speaker -> SpeakerToken.of(Path.of("/proc/" + speaker.pid(), "root/run/herald/keys")))
+        .orElse("");
   }
 
   private static void routePods(Host from, Node to) {

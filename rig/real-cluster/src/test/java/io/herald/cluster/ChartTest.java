@@ -327,9 +327,9 @@ final class ChartTest {
       settings.HERALD_NETWORK_MESH_PORT=17946 | DaemonSet | containers/0/ports/2/containerPort | 17946
       prometheus.scrapeAnnotations=true | DaemonSet | /spec/template/metadata/annotations | {"prometheus.io/port":"8558","prometheus.io/scrape":"true"}
       prometheus.scrapeAnnotations=true,prometheus.metricsPort=7472 | DaemonSet | /spec/template/metadata/annotations/prometheus.io~1port | "7472"
-      prometheus.podMonitor.enabled=true | PodMonitor | /spec/podMetricsEndpoints | [{"authorization":{"credentials":{"key":"token","name":"herald-token"}},"path":"/metrics","port":"management"}]
+      prometheus.podMonitor.enabled=true | PodMonitor | /spec/podMetricsEndpoints | [{"authorization":{"credentials":{"key":"token","name":"herald-token"}},"path":"/metrics","port":"management","scheme":"https","tlsConfig":{"insecureSkipVerify":true}}]
       prometheus.podMonitor.enabled=true,prometheus.podMonitor.interval=5s | PodMonitor | /spec/podMetricsEndpoints/0/interval | "5s"
-      prometheus.serviceMonitor.enabled=true | ServiceMonitor | /spec/endpoints | [{"authorization":{"credentials":{"key":"token","name":"herald-token"}},"path":"/metrics","port":"management"}]
+      prometheus.serviceMonitor.enabled=true | ServiceMonitor | /spec/endpoints | [{"authorization":{"credentials":{"key":"token","name":"herald-token"}},"path":"/metrics","port":"management","scheme":"https","tlsConfig":{"insecureSkipVerify":true}}]
       prometheus.prometheusRule.enabled=true | PrometheusRule | /spec/groups/0/name | "herald"
       """)
   void value_whenSet_isRenderedInTheRightField(

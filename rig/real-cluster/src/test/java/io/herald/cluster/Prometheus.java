@@ -39,7 +39,7 @@ record Prometheus(Namespace host, Process process) implements AutoCloseable {
                 cluster.nodes().stream()
                     .map(node -> "'" + node.host().addresses().ipv4() + ":8558'")
                     .collect(Collectors.joining(", ")),
-                token.map(value -> "authorization: {credentials: '" + value + "'}").orElse("")));
+                token.map(Prometheus::asTheMonitor).orElse("")));
     var host = cluster.clientHost().namespace();
     var command =
         List.of(
@@ -48,6 +48,15 @@ record Prometheus(Namespace host, Process process) implements AutoCloseable {
             "--storage.tsdb.path=" + folder.resolve("data"),
             "--web.listen-address=" + ADDRESS);
     return new Prometheus(host, TestProcess.of(host.inside(command)).start(folder.resolve("log")));
+  }
+
+  /** Returns the settings that the operator derives from the PodMonitor. */
+  private static String asTheMonitor(String token) {
+    return String.join(
+        "\n    ",
+        "authorization: {credentials: '" + token + "'}",
+        "scheme: https",
+        "tls_config: {insecure_skip_verify: true}");
   }
 
   /** Returns the values of a label in the result of a query, or none if there is no response. */

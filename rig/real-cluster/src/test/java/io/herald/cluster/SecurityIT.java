@@ -153,6 +153,18 @@ class SecurityIT {
     var address = herald.awaitAddress("shop");
     var announcer = herald.awaitAnnouncer(address);
     assertThat(SpeakerExpectations.ask(announcer, "/metrics")).contains("default/shop");
+    // A pod on the host's network can send these requests.
+    assertThat(
+            List.of(
+                "/metrics",
+                "/state",
+                "/herald/decision?addresses",
+                "/herald/ui/",
+                "/cluster/members",
+                "/cluster/shards/announcer"))
+        .map(path -> Pages.get(announcer.namespace(), "http://127.0.0.1:8558" + path, LIMIT))
+        .noneMatch(page -> page.contains("shop"))
+        .anyMatch(page -> page.contains("\"members\""));
     for (var node : herald.cluster().nodes()) {
       var own = node.host().addresses().ipv4();
       assertThat(

@@ -16,10 +16,9 @@ import java.util.function.Supplier;
 
 /**
  * Authorizes HTTP requests for a speaker's state, its status page, Akka's cluster routes and the
- * metrics that are not public. A request needs the token derived from the speakers' key, or must
- * come through the loopback interface. The node's other addresses are not trusted, because in most
- * clusters a pod's requests come from the address of its node. If the speakers have no key, every
- * request is allowed.
+ * metrics that are not public. A request needs the token derived from the speakers' key, even on
+ * the loopback interface, which every pod on the host's network can use. If the speakers have no
+ * key, every request is allowed.
  */
 public final class Access extends AllDirectives {
   /** The header in which Prometheus sends the token, after the word {@code Bearer}. */
@@ -27,7 +26,7 @@ public final class Access extends AllDirectives {
 
   private static final String FORBIDDEN_MESSAGE =
       "This page needs a token: use kubectl herald, or send the output of \"kubectl herald token\" in"
-          + " the header Herald-Token. On the node itself, use 127.0.0.1. See docs/security.md\n";
+          + " the header Herald-Token. See docs/security.md\n";
 
   private final SpeakerKeys keys;
 
@@ -41,6 +40,19 @@ public final class Access extends AllDirectives {
             isAllowed(request) ? inner.get() : complete(StatusCodes.FORBIDDEN, FORBIDDEN_MESSAGE));
   }
 
+  /** Guards routes that name no Service, which users on the node may read without the token. */
+  Route guardedUnlessLocal(Supplier<Route> inner) {
+    return extractRequest(request -> isLocal(request) ? inner.get() : guarded(inner));
+  }
+
+  private static boolean isLocal(HttpRequest request) {
+    return request
+        .getAttribute(AttributeKeys.remoteAddress)
+        .flatMap(RemoteAddress::getAddress)
+        .filter(InetAddress::isLoopbackAddress)
+        .isPresent();
+  }
+
   boolean isAllowed(HttpRequest request) {
     return isAllowed(request, keys::accepted);
   }
@@ -51,11 +63,6 @@ public final class Access extends AllDirectives {
 
   private boolean isAllowed(HttpRequest request, Supplier<List<SpeakerKey>> accepted) {
     return !keys.areUsed()
-        || request
-            .getAttribute(AttributeKeys.remoteAddress)
-            .flatMap(RemoteAddress::getAddress)
-            .filter(InetAddress::isLoopbackAddress)
-            .isPresent()
         || token(request)
             .filter(token -> accepted.get().stream().anyMatch(key -> key.isToken(token)))
             .isPresent();

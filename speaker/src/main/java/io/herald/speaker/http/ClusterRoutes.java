@@ -10,8 +10,8 @@ import akka.management.javadsl.ManagementRouteProviderSettings;
 
 /**
  * Serves Akka Management's read-only routes under {@code /cluster}, such as the list of members, to
- * the clients that {@link Access} allows. Akka creates this class by reflection, because {@code
- * herald-akka.conf} names it in place of Akka's own unprotected route provider.
+ * users on the node and to clients with the token. Akka creates this class by reflection, because
+ * {@code herald-akka.conf} names it in place of Akka's own unprotected route provider.
  */
 public final class ClusterRoutes extends AllDirectives implements ManagementRouteProvider {
   private final Access access;
@@ -25,6 +25,6 @@ public final class ClusterRoutes extends AllDirectives implements ManagementRout
   @Override
   public Route routes(ManagementRouteProviderSettings settings) {
     Route routes = ClusterHttpManagementRoutes.readOnly(cluster);
-    return pathPrefixTest("cluster", () -> access.guarded(() -> routes));
+    return pathPrefixTest("cluster", () -> access.guardedUnlessLocal(() -> routes));
   }
 }

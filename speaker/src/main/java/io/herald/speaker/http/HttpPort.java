@@ -78,19 +78,26 @@ final class HttpPort {
    */
   private static final int BACKLOG = 100;
 
+  /** The first byte of a TLS handshake. No HTTP request begins with it. */
+  private static final byte HANDSHAKE = 0x16;
+
   private final ActorSystem<?> system;
   private final HttpConnections connections = new HttpConnections();
   private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
   private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http;
   private final Optional<Supplier<SSLEngine>> tls;
+  private final boolean acceptsPlain;
   private final HandshakeAllowances handshakes = new HandshakeAllowances(System.nanoTime());
 
   /**
    * Prepares to serve {@code route}.
    *
    * @param tls creates the TLS engine of each connection; empty for plain HTTP
+   * @param acceptsPlain whether a port with TLS serves plain HTTP too
    */
-  HttpPort(ActorSystem<?> system, Route route, Optional<Supplier<SSLEngine>> tls) {
+  HttpPort(
+      ActorSystem<?> system, Route route, Optional<Supplier<SSLEngine>> tls, boolean acceptsPlain) {
+    this.acceptsPlain = acceptsPlain;
     this.system = system;
     this.handler = route.function(system);
     this.tls = tls;
@@ -219,6 +226,15 @@ final class HttpPort {
     return Flow.of(ByteString.class)
         .initialTimeout(ConnectionLimiter.GRACE_PERIOD)
         .flatMapPrefix(
-            1, first -> admitHandshake(client).prepend(Source.from(first)).via(encrypted));
+            1,
+            first -> {
+              boolean isPlain =
+                  acceptsPlain
+                      && first.iterator().hasNext()
+                      && first.iterator().next().head() != HANDSHAKE;
+              return isPlain
+                  ? Flow.of(ByteString.class).prepend(Source.from(first)).via(plain)
+                  : admitHandshake(client).prepend(Source.from(first)).via(encrypted);
+            });
   }
 }

@@ -2,6 +2,7 @@ package io.herald.speaker.http;
 
 import akka.actor.typed.ActorSystem;
 import io.herald.bootstrap.keys.ServerCertificate;
+import io.herald.bootstrap.keys.ServerEngines;
 import io.herald.speaker.settings.Settings;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
@@ -28,8 +29,10 @@ public final class MetricsPort {
     Optional<Supplier<SSLEngine>> tls =
         Optional.of(settings.metrics().tlsFolder())
             .filter(folder -> !folder.isEmpty())
-            .map(folder -> new ServerCertificate(Path.of(folder))::engine);
-    new HttpPort(system, new MetricsRoute(metrics, request -> true).route(), tls)
+            .map(
+                folder ->
+                    new ServerEngines(new ServerCertificate(Path.of(folder))::current)::create);
+    new HttpPort(system, new MetricsRoute(metrics, request -> true).route(), tls, false)
         .listen(settings.network().bindHost(), port)
         .toCompletableFuture()
         .join();

@@ -26,7 +26,7 @@ class AccessTest {
   @TempDir private Path folder;
 
   @Test
-  void isAllowed_localClientOrValidTokenFromAnyAddress_isTrue() throws Exception {
+  void isAllowed_onlyWithAValidToken_evenOnLoopback() throws Exception {
     for (var file : KeyGenerator.generate(Instant.now()).entrySet()) {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
@@ -39,8 +39,8 @@ class AccessTest {
       // This is a speaker's address. A pod's requests to another node arrive with the address of
       // the pod's node.
       assertThat(access.isAllowed(from("192.168.1.11"))).isFalse();
-      assertThat(access.isAllowed(from("127.0.0.1"))).isTrue();
-      assertThat(access.isAllowed(from("::1"))).isTrue();
+      assertThat(access.isAllowed(from("127.0.0.1"))).isFalse();
+      assertThat(access.isAllowed(from("::1"))).isFalse();
       assertThat(access.isAllowed(from("192.168.1.99"))).isFalse();
       assertThat(access.isAllowed(with(from("192.168.1.99"), keys.current().token()))).isTrue();
       assertThat(access.isAllowed(with(from("192.168.1.99"), "guess"))).isFalse();
@@ -49,7 +49,7 @@ class AccessTest {
       assertThat(access.mayReadAllMetrics(bearing(keys.current().token()))).isTrue();
       assertThat(access.mayReadAllMetrics(bearing("guess"))).isFalse();
       assertThat(access.mayReadAllMetrics(from("192.168.1.11"))).isFalse();
-      assertThat(access.mayReadAllMetrics(from("127.0.0.1"))).isTrue();
+      assertThat(access.mayReadAllMetrics(from("127.0.0.1"))).isFalse();
     }
   }
 

@@ -3,6 +3,7 @@ package io.herald.lab.demo;
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
@@ -151,8 +152,7 @@ final class SpreadDemo {
   }
 
   private static double metric(Node node, String name) {
-    String metrics =
-        node.namespace().run("curl", "-s", "-m", "10", "http://127.0.0.1:8558/metrics").output();
+    String metrics = SpeakerExpectations.ask(node, "/metrics", Duration.ofSeconds(10));
     return SHARE
         .matcher(metrics)
         .results()

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /**
  * A node: a host that forwards packets, with a pod network and routes to the other nodes' pods.
@@ -34,6 +35,7 @@ public final class Node {
   private final List<Daemon> daemons = new CopyOnWriteArrayList<>();
   private final List<Runnable> bootHooks = new CopyOnWriteArrayList<>();
   private final List<Runnable> powerOffHooks = new CopyOnWriteArrayList<>();
+  private volatile Supplier<String> speakerToken = () -> "";
   private volatile boolean paused;
   private volatile boolean hasPodNetwork = true;
 
@@ -72,6 +74,15 @@ public final class Node {
   /** The node's number, from 1. */
   public int number() {
     return number;
+  }
+
+  /** The token that this node's speaker accepts, or an empty string if it is unknown. */
+  public String speakerToken() {
+    return speakerToken.get();
+  }
+
+  public void setSpeakerToken(Supplier<String> source) {
+    speakerToken = source;
   }
 
   public Host host() {

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.faults.WriteFault;
 import io.herald.lab.apiserver.faults.WriteFault.Outcome;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.store.Change;
-import io.herald.lab.network.Pages;
 import io.herald.lab.node.Node;
 import io.herald.model.testing.FixedSeeds;
 import io.herald.model.testing.NeedsRoot;
@@ -235,8 +235,7 @@ class FaultyWritesIT {
   }
 
   private static JsonNode state(Node node) {
-    String text =
-        Pages.get(node.namespace(), "http://127.0.0.1:8558/state", Duration.ofSeconds(30));
+    String text = SpeakerExpectations.ask(node, "/state", Duration.ofSeconds(30));
     return text.isBlank() ? Json.object() : Json.read(text);
   }
 }

@@ -329,10 +329,7 @@ class ServedRulesIT {
       for (Node node : lab.nodes()) {
         eventually(
             () ->
-                assertThat(
-                        node.namespace()
-                            .run("curl", "-sm10", "http://127.0.0.1:8558/metrics")
-                            .output())
+                assertThat(SpeakerExpectations.ask(node, "/metrics", Duration.ofSeconds(10)))
                     .containsPattern("(?m)^herald_spread_problem 0")
                     .doesNotContainPattern("herald_problems.*(Rules|Probes|Proxy|Cilium|Agent)"));
       }

@@ -2,13 +2,13 @@ package io.herald.cluster.scale;
 
 import io.herald.lab.Checkout;
 import io.herald.lab.HostNames;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.Distribution;
 import io.herald.lab.bench.ManyServices;
 import io.herald.lab.bench.ProcessMemory;
 import io.herald.lab.bench.cluster.LightServices;
 import io.herald.lab.network.LabException;
-import io.herald.lab.network.Pages;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Claim;
@@ -213,7 +213,7 @@ final class Turn {
     for (int i = 0; i < READS; i++) {
       Sleep.during(AFTER_SERVICE);
       long begun = System.nanoTime();
-      if (Pages.get(node.namespace(), "http://127.0.0.1:8558" + path, Speakers.TIMEOUT).isEmpty()) {
+      if (SpeakerExpectations.ask(node, path, Speakers.TIMEOUT).isEmpty()) {
         throw new LabException("the speaker on " + node + " does not serve " + path);
       }
       millis.add((System.nanoTime() - begun) / 1e6);

@@ -215,7 +215,14 @@ class IpvsIT {
   private void awaitStandby(Guest guest, String address) {
     eventually(
         () -> {
-          var text = guest.run("busybox wget -qO- http://127.0.0.1:8558/state");
+          var token =
+              kubectl(
+                  "-n herald-system get secret herald-token -o go-template={{.data.token|base64decode}}");
+          var text =
+              guest.run(
+                  "busybox wget -qO- --header Herald-Token:"
+                      + token
+                      + " http://127.0.0.1:8558/state");
           assertThat(text).as("the state of the speaker on %s", guest).startsWith("{");
           var state = Json.read(text);
           assertThat(state.path("peers"))

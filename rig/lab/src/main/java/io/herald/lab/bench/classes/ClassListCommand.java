@@ -4,6 +4,7 @@ import io.herald.lab.Checkout;
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
+import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.bench.ClassArchive;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.network.LabException;
@@ -96,8 +97,7 @@ public final class ClassListCommand implements Callable<Integer> {
   private static void ask(Lab lab) {
     for (Node node : lab.nodes()) {
       for (var route : List.of("ready", "alive", "metrics", "state", "cluster/members")) {
-        var url = "http://127.0.0.1:8558/" + route;
-        node.host().namespace().run("curl", "-s", "-m", "5", url);
+        SpeakerExpectations.ask(node, "/" + route);
       }
     }
   }
