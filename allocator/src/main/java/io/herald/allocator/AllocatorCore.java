@@ -133,7 +133,9 @@ public final class AllocatorCore {
             environment::publishPlan,
             claims,
             check);
-    addressBook = new AddressBookKeeper(api, inbox, reconciler.claimBook(), reconciler.moves());
+    addressBook =
+        new AddressBookKeeper(
+            api, inbox, reconciler.claimBook(), reconciler.foreignBook(), reconciler.moves());
     var lastDecision = new LastDecision();
     reporter = new AllocatorReporter(settings, api, inputs, lastDecision, inbox::nanoTime);
     watch = new SnapshotWatch(api, inbox::post, environment.lastValidConfiguration());

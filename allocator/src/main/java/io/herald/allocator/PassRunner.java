@@ -169,7 +169,7 @@ final class PassRunner {
    *     address book since it acquired the Lease
    */
   private AllocatorState state(boolean holdsLease) {
-    if (!hasReadClusterAndPlan() || !inputs.isConfigured()) {
+    if (!hasReadClusterAndPlan() || !inputs.isConfigured() || !addressBook.hasTried()) {
       return AllocatorState.STARTING;
     }
     if (!inputs.isApiReachable() || watch.isBehind()) {

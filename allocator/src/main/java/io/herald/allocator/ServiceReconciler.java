@@ -5,6 +5,7 @@ import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.AllocationState;
 import io.herald.allocator.allocation.AllocationState.WriteResult;
 import io.herald.allocator.allocation.ClaimBook;
+import io.herald.allocator.allocation.ForeignBook;
 import io.herald.allocator.allocation.IncrementalAllocation;
 import io.herald.allocator.allocation.OutgoingAddresses;
 import io.herald.allocator.allocation.PoolUsage;
@@ -138,6 +139,7 @@ final class ServiceReconciler {
   private final Consumer<Plan> publishPlan;
   private final Moves moves = new Moves();
   private final ClaimBook claimBook = new ClaimBook();
+  private final ForeignBook foreignBook = new ForeignBook();
   private final ReportedClaims reportedClaims;
   private final ServiceConditions conditions;
   private final Routes routes;
@@ -219,12 +221,15 @@ final class ServiceReconciler {
         allocator.reconcile(
             snapshot,
             known,
-            pass.allocationSettings().withClaims(claimBook.claims()),
+            pass.allocationSettings()
+                .withClaims(claimBook.claims())
+                .withForeign(foreignBook.holders(known)),
             OptionalLong.of(pass.nanos()));
     adopted.addAll(allocation.adoptedAddresses());
     if (pass.mayAllocate()) {
       ledger = allocation.state();
       claimBook.afterPass(allocation, pass.now());
+      foreignBook.afterPass(snapshot, allocation);
       allocation.events().forEach(publishEvent);
       conditions
           .addressWrites(allocation, predictUnannounced(pass, allocation))
@@ -322,6 +327,10 @@ final class ServiceReconciler {
 
   ClaimBook claimBook() {
     return claimBook;
+  }
+
+  ForeignBook foreignBook() {
+    return foreignBook;
   }
 
   /**

@@ -90,7 +90,7 @@ final class FakeApiServer {
     configuration =
         Optional.of(
             new Configuration(
-                List.of(Pools.pool("default", range)),
+                List.of(Pools.permissive(Pools.pool("default", range))),
                 List.of(
                     new L2Advertisement(
                         "all", Set.of(), List.of(), List.of(), Set.of(), List.of(), List.of())),

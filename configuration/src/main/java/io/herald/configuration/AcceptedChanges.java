@@ -224,7 +224,8 @@ final class AcceptedChanges {
         : one.spec().equals(other.spec())
             && one.labels().equals(other.labels())
             && one.gateway().equals(other.gateway())
-            && one.reservations().equals(other.reservations());
+            && one.reservations().equals(other.reservations())
+            && one.permissions().equals(other.permissions());
   }
 
   private static Map<Key, ResourceSource> byKey(ConfigurationInput input) {

@@ -125,7 +125,9 @@ public final class ConfigMapReader {
       l2Advertisements.add(announcing(name));
     }
     fields.rejectUnknown();
-    pools.add(new AddressPool(name, Map.of(), ranges, autoAssign, avoidBuggyIps, Optional.empty()));
+    pools.add(
+        new AddressPool(name, Map.of(), ranges, autoAssign, avoidBuggyIps, Optional.empty())
+            .withPermissions(source.permissions()));
     return name;
   }
 

@@ -1,6 +1,7 @@
 package io.herald.configuration;
 
 import io.herald.configuration.TextDecoder.NoTextException;
+import io.herald.model.config.PoolPermissions;
 import io.herald.model.meta.ObjectRef;
 import java.util.Base64;
 import java.util.Optional;
@@ -11,14 +12,23 @@ import java.util.Optional;
  *
  * @param text the value of the data key {@code config}; empty if it is missing or cannot be decoded
  * @param decodingError why the value is not Unicode text; empty if there is no such error
+ * @param permissions what the ConfigMap's annotations allow in all its pools. They are not part of
+ *     the text, which MetalLB would then refuse
  */
 public record ConfigMapSource(
-    ObjectRef ref, Optional<String> text, Optional<String> decodingError) {
+    ObjectRef ref,
+    Optional<String> text,
+    Optional<String> decodingError,
+    PoolPermissions permissions) {
 
   public static final String KEY = "config";
 
   public ConfigMapSource(ObjectRef ref, Optional<String> text) {
-    this(ref, text, Optional.empty());
+    this(ref, text, Optional.empty(), PoolPermissions.NONE);
+  }
+
+  public ConfigMapSource withPermissions(PoolPermissions others) {
+    return new ConfigMapSource(ref, text, decodingError, others);
   }
 
   /**
@@ -35,7 +45,8 @@ public record ConfigMapSource(
       byte[] content = Base64.getMimeDecoder().decode(binaryData.get());
       return new ConfigMapSource(ref, Optional.of(TextDecoder.decode(content)));
     } catch (NoTextException | IllegalArgumentException e) {
-      return new ConfigMapSource(ref, Optional.empty(), Optional.of(e.getMessage()));
+      return new ConfigMapSource(
+          ref, Optional.empty(), Optional.of(e.getMessage()), PoolPermissions.NONE);
     }
   }
 

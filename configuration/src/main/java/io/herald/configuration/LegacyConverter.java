@@ -154,9 +154,19 @@ public final class LegacyConverter {
   }
 
   private void add(String version, String kind, String name, Map<String, Object> spec) {
+    add(version, kind, name, Map.of(), spec);
+  }
+
+  private void add(
+      String version,
+      String kind,
+      String name,
+      Map<String, String> annotations,
+      Map<String, Object> spec) {
     Map<String, Object> metadata = new LinkedHashMap<>();
     metadata.put("name", name);
     metadata.put("namespace", namespace);
+    put(metadata, "annotations", annotations, Map.of());
     Map<String, Object> resource = new LinkedHashMap<>();
     resource.put("apiVersion", "metallb.io/" + version);
     resource.put("kind", kind);
@@ -282,7 +292,12 @@ public final class LegacyConverter {
     spec.put("addresses", pool.ranges().stream().map(LegacyConverter::text).toList());
     put(spec, "autoAssign", pool.autoAssign(), true);
     put(spec, "avoidBuggyIPs", pool.avoidBuggyIps(), false);
-    add("v1beta1", "IPAddressPool", poolNames.getOrDefault(pool.name(), pool.name()), spec);
+    add(
+        "v1beta1",
+        "IPAddressPool",
+        poolNames.getOrDefault(pool.name(), pool.name()),
+        pool.permissions().annotations(),
+        spec);
   }
 
   /** Formats the range as a CIDR if possible. */

@@ -47,7 +47,8 @@ final class PoolReader {
                 .map(fields -> serviceAllocation(fields, source.asWritten())),
             GatewayReader.read(source, ranges, network, problems),
             network,
-            Map.of());
+            Map.of(),
+            source.permissions());
     return pool.withReservations(ReservationReader.read(source, pool, problems));
   }
 

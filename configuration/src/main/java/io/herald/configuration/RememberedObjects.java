@@ -4,6 +4,7 @@ import static io.herald.model.json.Json.field;
 
 import com.google.gson.JsonObject;
 import io.herald.model.config.NetworkState;
+import io.herald.model.config.PoolPermissions;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.meta.ObjectRef;
@@ -40,6 +41,7 @@ final class RememberedObjects {
                             field("labels", Records.write(new TreeMap<>(source.labels()))),
                             field("gateway", source.gateway()),
                             field("reservations", source.reservations()),
+                            field("permissions", Records.write(source.permissions().annotations())),
                             field("spec", JsonTree.write(source.spec()))))));
     input
         .configMap()
@@ -50,7 +52,8 @@ final class RememberedObjects {
                     "configMap",
                     Json.object(
                         field("object", write(source.ref())),
-                        field("text", source.text().orElse("")))));
+                        field("text", source.text().orElse("")),
+                        field("permissions", Records.write(source.permissions().annotations())))));
     return json;
   }
 
@@ -75,7 +78,8 @@ final class RememberedObjects {
             .filter(object -> object.has("text"))
             .map(
                 object ->
-                    new ConfigMapSource(object(object), Optional.of(Json.text(object, "text")))),
+                    new ConfigMapSource(object(object), Optional.of(Json.text(object, "text")))
+                        .withPermissions(permissions(object))),
         Json.objects(json, "resources").stream()
             .map(
                 object ->
@@ -86,9 +90,14 @@ final class RememberedObjects {
                             false)
                         .withGateway(Json.text(object, "gateway"))
                         .withReservations(Json.text(object, "reservations"))
+                        .withPermissions(permissions(object))
                         .withNetwork(statuses.getOrDefault(object(object), NetworkState.NONE)))
             .toList(),
         current.nodeLabels());
+  }
+
+  private static PoolPermissions permissions(JsonObject entry) {
+    return PoolPermissions.of(annotation -> Json.text(entry, "permissions", annotation));
   }
 
   private static ObjectRef object(JsonObject entry) {

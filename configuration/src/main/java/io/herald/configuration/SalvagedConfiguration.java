@@ -101,7 +101,8 @@ final class SalvagedConfiguration {
         Optional.empty(),
         pool.gateways(),
         pool.network().provides(IpFamily.IPV6) ? PoolNetwork.NONE : pool.network(),
-        pool.reservations());
+        pool.reservations(),
+        pool.permissions());
   }
 
   private static BgpConfiguration bgp(ParseResult result) {

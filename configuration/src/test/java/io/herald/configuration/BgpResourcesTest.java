@@ -17,6 +17,7 @@ import io.herald.model.config.BgpPeer.Neighbor;
 import io.herald.model.config.BgpPeer.RemoteAs;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.config.NetworkState;
+import io.herald.model.config.PoolPermissions;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
 import java.time.Duration;
@@ -137,7 +138,9 @@ class BgpResourcesTest {
     ObjectRef ref = new ObjectRef(apiVersion, "BGPPeer", BadObjects.NAMESPACE, "p", "");
     Value tree = JsonTree.convert(JsonParser.parseString(spec.replace('\'', '"')));
     List<ResourceSource> resources = new ArrayList<>(BadObjects.GOOD);
-    resources.add(new ResourceSource(ref, Map.of(), "", "", NetworkState.NONE, tree, true));
+    resources.add(
+        new ResourceSource(
+            ref, Map.of(), "", "", PoolPermissions.NONE, NetworkState.NONE, tree, true));
     return parse(new ConfigurationInput(Optional.empty(), resources, Map.of()));
   }
 

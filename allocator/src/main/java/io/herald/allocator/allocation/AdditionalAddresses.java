@@ -1,6 +1,7 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.api.EventReason;
+import io.herald.model.config.PoolPermission;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.Annotations;
@@ -26,6 +27,9 @@ import java.util.stream.Collectors;
  * after every Service has kept its primary addresses. New ones are allocated at the very end of a
  * pass, unless the Service names them in {@code metallb.io/loadBalancerIPs}. Without the annotation
  * {@code herald.io/addresses}, a Service keeps only its primary addresses and those that it names.
+ *
+ * <p>Without its pool's permission, a Service gets no additional address, but keeps as many as it
+ * has.
  */
 final class AdditionalAddresses {
 
@@ -48,10 +52,12 @@ final class AdditionalAddresses {
     void add(ManagedService managed, List<IpAddress> held, String pool, Consumer<IpAddress> take);
   }
 
+  private final PoolIndex pools;
   private final AddressChooser chooser;
   private final EventRecorder events;
 
-  AdditionalAddresses(AddressChooser chooser, EventRecorder events) {
+  AdditionalAddresses(PoolIndex pools, AddressChooser chooser, EventRecorder events) {
+    this.pools = pools;
     this.chooser = chooser;
     this.events = events;
   }
@@ -94,6 +100,8 @@ final class AdditionalAddresses {
     List<IpAddress> retained = new ArrayList<>(held);
     for (IpAddress address : managed.current()) {
       if (!retained.contains(address)
+          && (isPermitted(managed.service(), pool)
+              || count(retained, address.family()) < count(managed.current(), address.family()))
           && hasRoom(managed, retained, address, maxPerFamily(managed.service(), address.family()))
           && pool(managed.service(), address).filter(pool::equals).isPresent()) {
         retained.add(address);
@@ -110,13 +118,13 @@ final class AdditionalAddresses {
   }
 
   private static int maxPerFamily(Service service, IpFamily family) {
-    // If an annotation is invalid, allow the maximum, so that a typo does not
+    // If an annotation is invalid or unread, allow the maximum, so that this does not
     // cost the Service any address.
     if (Annotations.addresses(service).isPresent()) {
       return requestedCount(service).orElse(MAX_ADDRESSES);
     }
     Request request = Request.of(service);
-    return request.problem().isPresent()
+    return request.problem().isPresent() || service.omissions().overBudget()
         ? MAX_ADDRESSES
         : 1 + (int) count(request.additional(), family);
   }
@@ -149,7 +157,12 @@ final class AdditionalAddresses {
   void addRequested(
       ManagedService managed, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = managed.service();
-    for (IpAddress address : missingAddresses(managed, held)) {
+    List<IpAddress> missing = missingAddresses(managed, held);
+    if (!missing.isEmpty() && !isPermitted(service, pool)) {
+      warnOfPermission(service, Request.field(service), pool);
+      return;
+    }
+    for (IpAddress address : missing) {
       Choice choice =
           chooser.choose(service, managed.request().only(address), IpStack.of(address.family()));
       if (choice instanceof Choice.None none) {
@@ -198,6 +211,10 @@ final class AdditionalAddresses {
       long present = count(held, family);
       long reserved = count(missingAddresses(managed, held), family);
       while (present + reserved < count.get()) {
+        if (!isPermitted(service, pool)) {
+          warnOfPermission(service, FIELD, pool);
+          return;
+        }
         Choice next = chooser.chooseAdditional(service, managed.request(), family, pool);
         if (next instanceof Choice.None none && none.waits()) {
           events.waiting(service, Unassigned.of(service, none));
@@ -211,6 +228,27 @@ final class AdditionalAddresses {
         present++;
       }
     }
+  }
+
+  private boolean isPermitted(Service service, String pool) {
+    return pools
+        .named(pool)
+        .filter(
+            found ->
+                found
+                    .permissions()
+                    .grants(PoolPermission.SEVERAL_ADDRESSES, service.key().namespace()))
+        .isPresent();
+  }
+
+  private void warnOfPermission(Service service, String field, String pool) {
+    warn(
+        service,
+        field,
+        "asks for several addresses of one IP family, which pool %s does not allow"
+            .formatted(MetalLbFormat.quoted(pool)),
+        "have an administrator "
+            + PoolPermission.SEVERAL_ADDRESSES.grant(pool, service.key().namespace()));
   }
 
   private void warnOfInvalidCount(Service service, String text) {

@@ -14,13 +14,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +100,12 @@ final class AddressTable {
    * they are given out last, even after {@link #formerlyUsed}.
    */
   private final NavigableSet<IpAddress> ofNodes = new TreeSet<>();
+
+  /**
+   * The possible network and broadcast addresses that a search has passed over. They are given out
+   * after {@link #formerlyUsed}, which MetalLB would have given out first.
+   */
+  private final NavigableSet<IpAddress> possibleEdges = new TreeSet<>();
 
   private final Set<IpAddress> awaited = new HashSet<>();
   private final Set<AddressPool> exhausted = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -291,6 +297,7 @@ final class AddressTable {
     Use use = uses.computeIfAbsent(address, unused -> new Use());
     use.services.put(service, key);
     formerlyUsed.remove(address);
+    possibleEdges.remove(address);
     ofNodes.remove(address);
     ports.known().forEach(port -> use.ports.putIfAbsent(port, service));
     if (!ports.complete() && use.withUnknownPorts.isEmpty()) {
@@ -312,11 +319,7 @@ final class AddressTable {
    */
   Optional<IpAddress> firstFor(
       AddressPool pool, IpFamily family, Direction direction, SharingKey key, UsedPorts ports) {
-    if (!hasSearched) {
-      // The remembered addresses are added only now, because most passes search for no address.
-      hasSearched = true;
-      claims.allRemembered().forEach(this::keepForLast);
-    }
+    beginSearching();
     return direction.arrange(pool.ranges()).stream()
         .filter(range -> range.family() == family)
         .flatMap(
@@ -332,14 +335,41 @@ final class AddressTable {
                     : firstFor(pool, family, Direction.UP, key, ports));
   }
 
+  /** Returns whether the pool has a free address that is not kept for last. */
+  boolean hasUnclaimed(AddressPool pool, IpFamily family) {
+    beginSearching();
+    return pool.ranges().stream()
+        .anyMatch(
+            range -> range.family() == family && firstFree(pool, range, Direction.UP).isPresent());
+  }
+
+  /**
+   * Adds the remembered addresses only when they are needed, because most passes search for no
+   * address.
+   */
+  private void beginSearching() {
+    if (!hasSearched) {
+      hasSearched = true;
+      claims.allRemembered().forEach(this::keepForLast);
+    }
+  }
+
   private Optional<IpAddress> lastResort(AddressPool pool, IpFamily family) {
-    for (NavigableSet<IpAddress> addresses : List.of(formerlyUsed, ofNodes)) {
-      for (IpRange range : pool.ranges()) {
-        if (range.family() == family) {
-          for (IpAddress address : addresses.subSet(range.first(), true, range.last(), true)) {
-            if (!isBarred(pool, address)) {
-              return Optional.of(address);
-            }
+    return first(formerlyUsed, pool, family, (address, range) -> !putOffIfEdge(address, range))
+        .or(() -> first(possibleEdges, pool, family, (address, range) -> true))
+        .or(() -> first(ofNodes, pool, family, (address, range) -> true));
+  }
+
+  private Optional<IpAddress> first(
+      NavigableSet<IpAddress> addresses,
+      AddressPool pool,
+      IpFamily family,
+      BiPredicate<IpAddress, IpRange> accepts) {
+    for (IpRange range : pool.ranges()) {
+      if (range.family() == family) {
+        for (IpAddress address : addresses.subSet(range.first(), true, range.last(), true)) {
+          if (!isBarred(pool, address) && accepts.test(address, range)) {
+            return Optional.of(address);
           }
         }
       }
@@ -353,22 +383,33 @@ final class AddressTable {
         && (settled.containsKey(cursor.next)
             || uses.containsKey(cursor.next)
             || isBarred(pool, cursor.next)
-            || (direction == Direction.DOWN && mayBeBroadcast(cursor.next, range))
             || formerlyUsed.contains(cursor.next)
-            || ofNodes.contains(cursor.next))) {
+            || ofNodes.contains(cursor.next)
+            || putsOffEdge(pool, range, cursor))) {
       cursor.advance();
     }
     return cursor.exhausted ? Optional.empty() : Optional.of(cursor.next);
   }
 
   /**
-   * Returns whether the address may be a broadcast address, which a search from the pool's end must
-   * skip. A pool such as {@code 192.168.1.240/28} ends with its LAN's broadcast address, and a
-   * search from the start gets there only when the pool is full.
+   * Passes over the cursor's address if it may be a network or broadcast address, and the search
+   * could have reached it only because of the addresses that Services had before.
    */
-  private static boolean mayBeBroadcast(IpAddress address, IpRange range) {
-    boolean endsSubnet = address.isIpv4() && (address.low() & 7) == 7;
-    return AddressPool.isBuggy(address) || (endsSubnet && address.equals(range.last()));
+  private boolean putsOffEdge(AddressPool pool, IpRange range, Cursor cursor) {
+    if (cursor.direction == Direction.DOWN) {
+      return claims.edges().mayBeEdge(cursor.next, range);
+    }
+    return pool.ranges().stream()
+            .anyMatch(each -> !formerlyUsed.subSet(each.first(), true, each.last(), true).isEmpty())
+        && putOffIfEdge(cursor.next, range);
+  }
+
+  private boolean putOffIfEdge(IpAddress address, IpRange range) {
+    boolean mayBeEdge = claims.edges().mayBeEdge(address, range);
+    if (mayBeEdge) {
+      possibleEdges.add(address);
+    }
+    return mayBeEdge;
   }
 
   /**

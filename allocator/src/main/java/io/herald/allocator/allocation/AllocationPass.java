@@ -72,12 +72,15 @@ final class AllocationPass {
         new AddressTable(
             settings.quarantined(),
             settled,
-            new ServiceClaims(configuration.pools(), settings.claims()));
+            new ServiceClaims(
+                configuration.pools(),
+                settings.claims(),
+                new SubnetEdges(snapshot.nodes().values())));
     chooser =
         new AddressChooser(pools, snapshot, table, previous.allocations(), settings.namespace());
     events = new EventRecorder(previous.publishedEvents(), settings.node());
-    foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
-    additionalAddresses = new AdditionalAddresses(chooser, events);
+    foreignAddresses = new ForeignAddresses(settings, pools, chooser, table, events);
+    additionalAddresses = new AdditionalAddresses(pools, chooser, events);
     dynamicPoolChanges = new DynamicPoolChanges(pools, previous, events);
     grace = new SharingGrace(previous, table, nanos);
     checks = new ServiceChecks(table, events, unassigned::put);
@@ -490,7 +493,11 @@ final class AllocationPass {
       events.oneTime(
           service,
           EventReason.IP_ALLOCATED,
-          "Assigned IP " + MetalLbFormat.quoted(found.addresses()));
+          "Assigned IP "
+              + MetalLbFormat.quoted(found.addresses())
+              + (managed.isSpecific()
+                  ? ""
+                  : chooser.former().describeOrigin(service, found.addresses())));
       addMissingFamily(managed);
     } else if (choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);

@@ -16,13 +16,15 @@ import java.util.Optional;
  * @param namespace the namespace from which Herald reads its pools, which messages name; empty if
  *     it is unknown
  * @param claims the addresses that Services have lost recently; see {@link ClaimBook}
+ * @param foreign the foreign addresses that Services have already; see {@link ForeignBook}
  */
 public record AllocationSettings(
     Optional<String> loadBalancerClass,
     String node,
     Map<IpAddress, Occupant> quarantined,
     Optional<String> namespace,
-    Map<ServiceKey, AddressClaim> claims) {
+    Map<ServiceKey, AddressClaim> claims,
+    ForeignHolders foreign) {
 
   /** Creates settings without claims. */
   public AllocationSettings(
@@ -30,7 +32,7 @@ public record AllocationSettings(
       String node,
       Map<IpAddress, Occupant> quarantined,
       Optional<String> namespace) {
-    this(loadBalancerClass, node, quarantined, namespace, Map.of());
+    this(loadBalancerClass, node, quarantined, namespace, Map.of(), ForeignHolders.NONE);
   }
 
   /** Creates settings without a namespace and claims. */
@@ -40,6 +42,10 @@ public record AllocationSettings(
   }
 
   public AllocationSettings withClaims(Map<ServiceKey, AddressClaim> others) {
-    return new AllocationSettings(loadBalancerClass, node, quarantined, namespace, others);
+    return new AllocationSettings(loadBalancerClass, node, quarantined, namespace, others, foreign);
+  }
+
+  public AllocationSettings withForeign(ForeignHolders others) {
+    return new AllocationSettings(loadBalancerClass, node, quarantined, namespace, claims, others);
   }
 }

@@ -1,6 +1,8 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.api.EventReason;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.PoolPermission;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Annotations;
 import io.herald.model.snapshot.Service;
@@ -24,14 +26,17 @@ import org.jspecify.annotations.Nullable;
  * another load-balancer class has assigned. Each allocation pass creates its own instance.
  *
  * <p>Herald neither allocates nor removes such an address. It announces one only if it is in a
- * pool, and if no other host or conflicting Service uses it. The address stays with the Service
- * that had it first. An address on a node's interface is announced by that node.
+ * pool, and if no other host or conflicting Service uses it. A Service that does not have the
+ * address yet needs the pool's permission, and gets none that is remembered for another Service.
+ * The address stays with the Service that had it first. An address on a node's interface is
+ * announced by that node.
  */
 final class ForeignAddresses {
 
   private record Requested(Service service, IpAddress address) {}
 
   private final AllocationSettings settings;
+  private final PoolIndex pools;
   private final AddressChooser chooser;
   private final AddressTable table;
   private final EventRecorder events;
@@ -40,10 +45,12 @@ final class ForeignAddresses {
 
   ForeignAddresses(
       AllocationSettings settings,
+      PoolIndex pools,
       AddressChooser chooser,
       AddressTable table,
       EventRecorder events) {
     this.settings = settings;
+    this.pools = pools;
     this.chooser = chooser;
     this.table = table;
     this.events = events;
@@ -71,7 +78,8 @@ final class ForeignAddresses {
     for (boolean had : List.of(true, false)) {
       for (Requested requested : requests) {
         ServiceKey key = requested.service().key();
-        if (before.getOrDefault(key, List.of()).contains(requested.address()) == had
+        boolean isRecorded = settings.foreign().holds(key, requested.address());
+        if ((isRecorded || before.getOrDefault(key, List.of()).contains(requested.address())) == had
             && (isHeld(allocations.get(key), requested.address())
                 || reserve(requested.service(), requested.address(), had))) {
           granted.add(requested);
@@ -121,6 +129,7 @@ final class ForeignAddresses {
         chooser
             .refusalIfLeased(service, address)
             .or(() -> had ? Optional.empty() : chooser.refusalIfReserved(service, address))
+            .or(() -> refusalOfNewRequest(service, address))
             .<Choice>map(none -> none)
             .orElseGet(() -> chooser.checkAddresses(service, List.of(address)));
     if (choice instanceof Choice.None none) {
@@ -134,6 +143,45 @@ final class ForeignAddresses {
     }
     table.reserve(address, service.key(), SharingKey.of(service), service.usedPorts());
     return true;
+  }
+
+  /**
+   * Returns why a Service cannot get a foreign address that it does not have yet. The plan does not
+   * count as proof that it has one, because the plan also lists the addresses that Herald has
+   * allocated.
+   */
+  private Optional<Choice.None> refusalOfNewRequest(Service service, IpAddress address) {
+    if (settings.foreign().unrecorded() || settings.foreign().holds(service.key(), address)) {
+      return Optional.empty();
+    }
+    String namespace = service.key().namespace();
+    return pools
+        .covering(address)
+        .filter(pool -> pools.allows(pool, service))
+        .filter(pool -> !pool.permissions().grants(PoolPermission.FOREIGN_ADDRESSES, namespace))
+        .map(
+            pool ->
+                new Choice.None(
+                    Unassigned.Cause.IMPOSSIBLE_REQUEST,
+                    "pool %s does not allow foreign addresses"
+                        .formatted(MetalLbFormat.quoted(pool.name())),
+                    "have an administrator "
+                        + PoolPermission.FOREIGN_ADDRESSES.grant(pool.name(), namespace)))
+        .or(() -> refusalIfRemembered(service, address));
+  }
+
+  private Optional<Choice.None> refusalIfRemembered(Service service, IpAddress address) {
+    ServiceClaims claims = table.claims();
+    return claims
+        .rememberedForAnother(address, service.key())
+        .filter(other -> claims.reservedFor(address).isEmpty() && !table.isUsed(address))
+        .map(
+            other ->
+                new Choice.None(
+                    Unassigned.Cause.RESERVED,
+                    "it is remembered for " + other,
+                    "ask for another address, or have an administrator reserve it for this Service in the pool's annotation "
+                        + AddressPool.RESERVATIONS));
   }
 
   private void add(Service service, IpAddress address) {

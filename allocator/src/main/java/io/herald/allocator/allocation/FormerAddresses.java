@@ -4,8 +4,11 @@ import io.herald.model.config.AddressPool;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.Annotations;
+import io.herald.model.snapshot.LastAddresses;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,8 +77,23 @@ final class FormerAddresses {
   }
 
   /**
+   * Returns the words that tell in an event why a Service got these addresses, if it had them
+   * before.
+   */
+  String describeOrigin(Service service, List<IpAddress> assigned) {
+    if (Collections.disjoint(assigned, all(service))
+        || assigned.stream().anyMatch(address -> table.claims().reservedFor(address).isPresent())) {
+      return "";
+    }
+    return Collections.disjoint(assigned, LastAddresses.of(service))
+        ? ", which was remembered for this Service's name"
+        : ", which was remembered in the annotation " + ServiceAnnotation.LAST_ADDRESSES.key();
+  }
+
+  /**
    * Returns the pools to try for a Service that names none. Those of its previous addresses come
-   * first, even if the addresses are taken, so that it stays on the same network.
+   * first, even if the addresses are taken, so that it stays on the same network. Only a pool that
+   * {@linkplain #outranking outranks} them comes before them.
    */
   Stream<AddressPool> candidatePools(Service service) {
     Stream<AddressPool> displacedFrom =
@@ -83,8 +101,36 @@ final class FormerAddresses {
             .flatMap(address -> pools.covering(address).stream())
             .distinct()
             .filter(pool -> pools.mayAllocate(pool, service, Optional.empty()));
-    return Stream.concat(
-        Stream.concat(poolsWithFormerAddress(service), displacedFrom), pools.automaticFor(service));
+    Stream<AddressPool> previous =
+        Stream.concat(poolsWithFormerAddress(service), displacedFrom)
+            .flatMap(pool -> Stream.concat(outranking(pool, service), Stream.of(pool)));
+    return Stream.concat(previous, pools.automaticFor(service));
+  }
+
+  /**
+   * Returns the pools that rank higher for the Service than the one in which an address is
+   * remembered for it, and that have room. A pool whose only free addresses are remembered for
+   * others has none, or Services that are created again together would swap their addresses. A
+   * reservation and a restored Service's annotation outrank every pool.
+   */
+  private Stream<AddressPool> outranking(AddressPool previous, Service service) {
+    boolean isOnlyRemembered =
+        table.claims().preferred(service).stream()
+            .filter(previous::contains)
+            .noneMatch(
+                address ->
+                    table.claims().reservedFor(address).equals(Optional.of(service.key()))
+                        || LastAddresses.of(service).contains(address));
+    return pools
+        .automaticFor(service)
+        .takeWhile(pool -> isOnlyRemembered && PoolIndex.BY_RANK.compare(pool, previous) < 0)
+        .filter(
+            pool ->
+                service.clusterIps().stream()
+                    .map(IpAddress::family)
+                    .anyMatch(
+                        family ->
+                            pool.network().provides(family) || table.hasUnclaimed(pool, family)));
   }
 
   /**

@@ -82,7 +82,8 @@ record ManagedService(
     } else if (current.isEmpty() && allocated != null) {
       current = allocated.addresses();
     }
-    return new ManagedService(service, request, current, priority(service, current, allocated));
+    return new ManagedService(
+        service, request.keeping(current), current, priority(service, current, allocated));
   }
 
   private static Priority priority(

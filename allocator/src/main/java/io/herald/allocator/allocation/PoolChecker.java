@@ -28,7 +28,11 @@ final class PoolChecker {
     this.pools = new PoolIndex(pools, snapshot.namespaceLabels());
     this.service = service;
     request = Request.of(service).withPrefixes(this.pools, service);
-    table = new AddressTable(quarantined, Map.of(), new ServiceClaims(pools, Map.of()));
+    table =
+        new AddressTable(
+            quarantined,
+            Map.of(),
+            new ServiceClaims(pools, Map.of(), new SubnetEdges(snapshot.nodes().values())));
     held.forEach(
         (key, addresses) -> {
           Service holder = snapshot.services().get(key);

@@ -21,6 +21,13 @@ import java.util.stream.Stream;
 /** The pools of one configuration, indexed by address and by name. */
 public final class PoolIndex {
 
+  /**
+   * The order in which the configuration asks Herald to try pools. Several pools may rank equally.
+   */
+  static final Comparator<AddressPool> BY_RANK =
+      Comparator.comparing((AddressPool pool) -> pool.serviceAllocation().isEmpty())
+          .thenComparing(PoolIndex::rank);
+
   private final Map<String, AddressPool> byName = new HashMap<>();
   private final PoolsByAddress ranges;
   private final List<AddressPool> autoAssignPools;
@@ -42,10 +49,7 @@ public final class PoolIndex {
     autoAssignPools =
         pools.stream()
             .filter(AddressPool::autoAssign)
-            .sorted(
-                Comparator.comparing((AddressPool pool) -> pool.serviceAllocation().isEmpty())
-                    .thenComparing(PoolIndex::rank)
-                    .thenComparing(AddressPool::name))
+            .sorted(BY_RANK.thenComparing(AddressPool::name))
             .toList();
   }
 
@@ -156,7 +160,8 @@ public final class PoolIndex {
                     pool.serviceAllocation(),
                     pool.gateways(),
                     pool.network(),
-                    pool.reservations()))
+                    pool.reservations(),
+                    pool.permissions()))
         .toList();
   }
 

@@ -8,12 +8,14 @@ import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The addresses and the pool that a Service requests in its spec and annotations.
@@ -37,6 +39,21 @@ record Request(
   Request {
     addresses = List.copyOf(addresses);
     additional = List.copyOf(additional);
+  }
+
+  /**
+   * Returns a copy in which an address that the Service has comes first in its family. The Service
+   * then keeps that one, even if it cannot get an address that it lists earlier.
+   */
+  Request keeping(List<IpAddress> current) {
+    if (additional.isEmpty()) {
+      return this;
+    }
+    return of(
+        Stream.concat(addresses.stream(), additional.stream())
+            .sorted(Comparator.comparing(address -> !current.contains(address)))
+            .toList(),
+        pool);
   }
 
   Request only(IpAddress address) {
@@ -151,6 +168,10 @@ record Request(
             pool);
       }
     }
+    return of(addresses, pool);
+  }
+
+  private static Request of(List<IpAddress> addresses, Optional<String> pool) {
     Set<IpFamily> families = EnumSet.noneOf(IpFamily.class);
     List<IpAddress> first = new ArrayList<>();
     List<IpAddress> additional = new ArrayList<>();

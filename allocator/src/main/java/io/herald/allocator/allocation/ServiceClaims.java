@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -30,8 +32,12 @@ final class ServiceClaims {
   private final Map<IpAddress, ServiceKey> reservations = new HashMap<>();
   private final Map<ServiceKey, List<IpAddress>> reserved = new HashMap<>();
   private final Map<ServiceKey, AddressClaim> remembered;
+  private final SubnetEdges edges;
+  private final Map<IpAddress, Set<ServiceKey>> rememberedFor = new HashMap<>();
 
-  ServiceClaims(List<AddressPool> pools, Map<ServiceKey, AddressClaim> remembered) {
+  ServiceClaims(
+      List<AddressPool> pools, Map<ServiceKey, AddressClaim> remembered, SubnetEdges edges) {
+    this.edges = edges;
     this.remembered = remembered;
     pools.forEach(
         pool ->
@@ -52,12 +58,17 @@ final class ServiceClaims {
         .toList();
   }
 
-  /** Returns the addresses that a Service, or an earlier one of its name, had before. */
+  /**
+   * Returns the addresses that a Service, or an earlier one of its name, had before. A subnet's
+   * network or broadcast address is left out, so that a Service that is created again gets rid of
+   * it.
+   */
   List<IpAddress> former(Service service) {
     return Stream.concat(
             Stream.ofNullable(remembered.get(service.key()))
                 .flatMap(claim -> claim.addresses().stream()),
             LastAddresses.of(service).stream())
+        .filter(address -> !edges.isEdge(address))
         .distinct()
         .toList();
   }
@@ -71,6 +82,28 @@ final class ServiceClaims {
 
   Stream<IpAddress> allRemembered() {
     return remembered.values().stream().flatMap(claim -> claim.addresses().stream());
+  }
+
+  /**
+   * Returns a Service for which the address is remembered, unless it is remembered for this one
+   * too.
+   */
+  Optional<ServiceKey> rememberedForAnother(IpAddress address, ServiceKey service) {
+    if (rememberedFor.isEmpty()) {
+      remembered.forEach(
+          (key, claim) ->
+              claim
+                  .addresses()
+                  .forEach(
+                      each ->
+                          rememberedFor.computeIfAbsent(each, unused -> new TreeSet<>()).add(key)));
+    }
+    Set<ServiceKey> all = rememberedFor.getOrDefault(address, Set.of());
+    return all.contains(service) ? Optional.empty() : all.stream().findFirst();
+  }
+
+  SubnetEdges edges() {
+    return edges;
   }
 
   Optional<ServiceKey> reservedFor(IpAddress address) {

@@ -143,9 +143,14 @@ final class StatusWrites {
       events.warn(
           managed.service(),
           EventReason.ADDRESS_RENUMBERED,
-          ("the Service gets %s, because its previous IP %s is in use or in none of its pools;"
+          ("the Service gets %s, because its previous IP %s is %s;"
                   + " update the DNS records and firewall rules that name it")
-              .formatted(MetalLbFormat.quoted(addresses), MetalLbFormat.quoted(lost)));
+              .formatted(
+                  MetalLbFormat.quoted(addresses),
+                  MetalLbFormat.quoted(lost),
+                  former.canGetBack(service) && taken.isEmpty()
+                      ? "in a pool that now ranks lower"
+                      : "in use or in none of its pools"));
     }
     return !lost.isEmpty();
   }

@@ -157,6 +157,7 @@ public final class AllocatorProblems {
             pass.snapshot().configuration().stream()
                 .flatMap(known -> known.pools().stream())
                 .flatMap(pool -> ofLeases(pool.network().state())),
+            MissingPermissions.of(pass),
             ofUnservedAddresses(),
             ofIgnoredReadiness(),
             ofGateways(),

@@ -1,5 +1,6 @@
 package io.herald.allocator.allocation;
 
+import static io.herald.model.testing.Pools.permissive;
 import static io.herald.model.testing.Pools.pool;
 import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests several addresses of one family, requested with {@code herald.io/addresses}. */
 class AdditionalAddressesTest {
 
-  private final Apiserver api = Apiserver.with(pool("lan", "10.0.0.1-10.0.0.6", "fd00::1-fd00::6"));
+  private final Apiserver api =
+      Apiserver.with(permissive(pool("lan", "10.0.0.1-10.0.0.6", "fd00::1-fd00::6")));
 
   private static ServiceBuilder wanting(String name, Object number) {
     return service(name).annotation("herald.io/addresses", number.toString());
@@ -67,7 +69,8 @@ class AdditionalAddressesTest {
   @MethodSource("wishes")
   void newService_getsThemAllWithOneWrite_andKeepsThem(ServiceBuilder service, String addresses) {
     api.pools(
-        pool("lan", "10.0.0.1-10.0.0.6", "fd00::1-fd00::6"), pool("other", "10.1.0.1-10.1.0.2"));
+        permissive(pool("lan", "10.0.0.1-10.0.0.6", "fd00::1-fd00::6")),
+        permissive(pool("other", "10.1.0.1-10.1.0.2")));
     api.apply(service);
     assertThat(api.reconcile()).isEqualTo(1);
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
@@ -226,7 +229,7 @@ class AdditionalAddressesTest {
     "10.9.9.9, is not allowed in config"
   })
   void namedAddressThatCannotBeAssigned_isReportedAndNotReplaced(String address, String why) {
-    api.pools(pool("lan", "10.0.0.1-10.0.0.6"), pool("other", "10.1.0.1-10.1.0.2"));
+    api.pools(permissive(pool("lan", "10.0.0.1-10.0.0.6")), pool("other", "10.1.0.1-10.1.0.2"));
     api.apply(
             service("holder").assigned("lan", "10.0.0.5"),
             naming("s", 3, "10.0.0.1," + address + ",10.0.0.3"))
@@ -260,7 +263,7 @@ class AdditionalAddressesTest {
   })
   void numberRemoved_theRequestedAddressStays_orElseTheFirstUsableOne(
       String status, String requested, String kept) {
-    api.pools(pool("lan", "10.0.0.1-10.0.0.6", "fd00::1-fd00::6"));
+    api.pools(permissive(pool("lan", "10.0.0.1-10.0.0.6", "fd00::1-fd00::6")));
 
     api.apply(service("s").loadBalancerIp(requested).assigned("lan", status.split(" ")))
         .reconcile();
@@ -271,7 +274,7 @@ class AdditionalAddressesTest {
 
   @Test
   void largestNumber_isGranted_withAnEventForEachAddress() {
-    api.pools(pool("lan", "10.0.0.0/24")).apply(wanting("s", 16)).reconcile();
+    api.pools(permissive(pool("lan", "10.0.0.0/24"))).apply(wanting("s", 16)).reconcile();
 
     assertThat(api.status("s")).hasSize(16);
     assertThat(api.published()).hasSize(16).allMatch(event -> event.startsWith("IPAllocated"));

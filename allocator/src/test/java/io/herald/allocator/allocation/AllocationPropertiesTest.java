@@ -36,7 +36,7 @@ class AllocationPropertiesTest {
 
   private static final List<AddressPool> POOLS =
       List.of(
-          pool("a", "10.0.0.0-10.0.0.5", "fd0a::/125"),
+          Pools.permissive(pool("a", "10.0.0.0-10.0.0.5", "fd0a::/125")),
           Pools.avoidingBuggy(pool("b", "10.0.1.250-10.0.2.3")),
           Pools.manual(pool("c", "10.0.3.0/30", "fd0c::/126")),
           Pools.reserved(pool("d", "10.0.4.0/30"), Pools.forNamespaces(1, "team")));
@@ -57,6 +57,7 @@ class AllocationPropertiesTest {
       List<StatusUpdate> writes = api.decide(seen);
       assertNothingSharedUnduly(api, seen);
       assertWithinPools(api, seen);
+      assertWithinQuotas(api);
       stale = api.snapshot();
       for (StatusUpdate update : writes) {
         if (random.nextInt(6) == 0) {
@@ -140,6 +141,55 @@ class AllocationPropertiesTest {
           .doesNotHaveDuplicates()
           .hasSize(Math.min(6, api.services.size()));
       stored = random.nextBoolean() ? api.claims.claims() : stored;
+    }
+  }
+
+  /**
+   * Tenants ask for as much as they can while a pool with a higher priority comes and goes. That
+   * pool has room for all Services, and the other one ends with a broadcast address.
+   */
+  @Property(tries = 100)
+  void greedyTenantsAndRestarts_keepQuotasPrioritiesAndTheBroadcastAddress(@ForAll long seed) {
+    Random random = new Random(seed);
+    AddressPool lan = pool("lan", "10.0.0.248/29");
+    AddressPool better =
+        Pools.reserved(pool("better", "10.1.0.1-10.1.0.20"), Pools.forNamespaces(1, "team"));
+    Apiserver api = Apiserver.with(lan);
+    int addsPoolAt = random.nextInt(80);
+    for (int step = 0; step < 80; step++) {
+      if (step == addsPoolAt) {
+        api.pools(lan, better);
+      }
+      if (random.nextInt(8) == 0) {
+        Map<ServiceKey, AddressClaim> stored = api.claims.claims();
+        api.restart().claims.adopt(stored, api.now);
+        api.reconcile();
+      }
+      String name = (random.nextBoolean() ? "team/s" : "s") + random.nextInt(8);
+      if (api.services.remove(service(name).build().key()) != null) {
+        settle(api);
+        continue;
+      }
+      long usedInLan =
+          statuses(api).values().stream().filter(all -> lan.contains(all.get(0))).count();
+      ServiceBuilder created = service(name).uid(name + step);
+      switch (random.nextInt(4)) {
+        case 0 -> created.annotation("herald.io/addresses", "16");
+        case 1 -> created.externalIps("10.0.0.250", "10.1.0.1");
+        default -> created.created(step);
+      }
+      api.apply(created);
+      settle(api);
+
+      assertThat(api.announced.values()).allMatch(addresses -> addresses.size() == 1);
+      if (step >= addsPoolAt && name.startsWith("team/")) {
+        assertThat(api.status(name).get(0)).startsWith("10.1.0.");
+      } else if (usedInLan < 8) {
+        assertThat(api.status(name)).hasSize(1);
+        boolean isRemembered = api.published().toString().contains("255\"], which was remembered");
+        assertThat(api.status(name).contains("10.0.0.255") && usedInLan < 7 && !isRemembered)
+            .isFalse();
+      }
     }
   }
 
@@ -261,6 +311,15 @@ class AllocationPropertiesTest {
         && key.equals(other.annotations().get("metallb.io/allow-shared-ip"))
         && samePods
         && Collections.disjoint(one.ports(), other.ports());
+  }
+
+  /** Asserts that only the pool that permits it gives a Service several addresses of one family. */
+  private static void assertWithinQuotas(Apiserver api) {
+    assertThat(api.state.allocations().values())
+        .filteredOn(holding -> !holding.pool().equals("a"))
+        .allSatisfy(
+            holding ->
+                assertThat(holding.addresses()).map(IpAddress::family).doesNotHaveDuplicates());
   }
 
   private static void assertWithinPools(Apiserver api, ClusterSnapshot seen) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.testing.CpuLimit;
+import io.herald.model.testing.Pools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +60,7 @@ class AllocationScaleTest {
   @Test
   @CpuLimit(seconds = 60)
   void oneKeyAndOnePort_forEveryService_eachGetsAnAddressOfItsOwn() {
-    Apiserver api = Apiserver.with(pool("p", "10.0.0.0/16"));
+    Apiserver api = Apiserver.with(Pools.permissive(pool("p", "10.0.0.0/16")));
     for (int i = 0; i < SERVICES; i++) {
       api.apply(service("s" + i).created(i).sharing("k").ports(80));
     }

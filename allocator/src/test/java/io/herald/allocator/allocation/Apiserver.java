@@ -61,6 +61,7 @@ final class Apiserver {
 
   private final IncrementalAllocation allocation = new IncrementalAllocation(PassCheck.never());
   ClaimBook claims = new ClaimBook();
+  ForeignBook foreign = new ForeignBook();
   Instant now = Instant.EPOCH;
   private long version = 1000;
 
@@ -127,7 +128,8 @@ final class Apiserver {
 
   List<StatusUpdate> decide(ClusterSnapshot snapshot) {
     claims.beforePass(snapshot, state, now);
-    AllocationSettings settings = this.settings.withClaims(claims.claims());
+    AllocationSettings settings =
+        this.settings.withClaims(claims.claims()).withForeign(foreign.holders(state));
     AllocationResult result = allocation.reconcile(snapshot, state, settings, nanos);
     AllocationResult full = Allocation.reconcile(snapshot, state, settings, nanos);
     assertThat(IncrementalAllocation.summary(result))
@@ -135,6 +137,7 @@ final class Apiserver {
         .isEqualTo(IncrementalAllocation.summary(full));
     assertThat(result.addressesByService()).isEqualTo(full.addressesByService());
     claims.afterPass(result, now);
+    foreign.afterPass(snapshot, result);
     awaited = result.awaitedAddresses();
     state = result.state();
     reasons = result.unassigned();
@@ -209,10 +212,13 @@ final class Apiserver {
     return writes.size();
   }
 
-  /** Replaces the allocator with a new one that has no state. */
+  /** Replaces the allocator with a new one that has no state but the stored foreign addresses. */
   Apiserver restart() {
     state = AllocationState.EMPTY;
     claims = new ClaimBook();
+    var stored = foreign.record();
+    foreign = new ForeignBook();
+    foreign.adopt(stored, true);
     return this;
   }
 

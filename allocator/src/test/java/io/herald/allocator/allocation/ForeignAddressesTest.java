@@ -1,6 +1,7 @@
 package io.herald.allocator.allocation;
 
 import static io.herald.model.testing.Pools.forNamespaces;
+import static io.herald.model.testing.Pools.permissive;
 import static io.herald.model.testing.Pools.pool;
 import static io.herald.model.testing.Pools.reserved;
 import static io.herald.model.testing.ServiceBuilder.service;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests addresses that a Service got from another source and wants announced. */
 class ForeignAddressesTest {
 
-  private final Apiserver api = Apiserver.with(pool("lan", "10.0.0.1-10.0.0.4"));
+  private final Apiserver api = Apiserver.with(permissive(pool("lan", "10.0.0.1-10.0.0.4")));
 
   private static ServiceBuilder gateway(String name, String... addresses) {
     return service(name).loadBalancerClass("gateway.example/nginx").ingress(addresses);
@@ -104,7 +105,7 @@ class ForeignAddressesTest {
   @MethodSource("refusals")
   void forbiddenAddress_isRefusedWithTheFix(ServiceBuilder service, String message) {
     api.pools(
-        pool("lan", "10.0.0.1-10.0.0.4"),
+        permissive(pool("lan", "10.0.0.1-10.0.0.4")),
         reserved(pool("other", "10.9.0.1/32"), forNamespaces(1, "elsewhere")));
     api.settings =
         new AllocationSettings(
@@ -222,7 +223,9 @@ class ForeignAddressesTest {
             .mapToObj(i -> "10.0.0." + i)
             .toArray(String[]::new);
 
-    api.pools(pool("lan", "10.0.0.0/24")).apply(clusterIp("s").externalIps(addresses)).reconcile();
+    api.pools(permissive(pool("lan", "10.0.0.0/24")))
+        .apply(clusterIp("s").externalIps(addresses))
+        .reconcile();
 
     assertThat(api.announced("s")).hasSize(Service.MAX_EXTERNAL_IPS);
     assertThat(api.foreignRefused).hasSize(excess);

@@ -55,7 +55,8 @@ class NetworkPoolsTest {
               new PoolNetwork.Prefix(
                   List.of(IpRange.parse("::10-::1f")), PoolNetwork.Prefix.GLOBAL, "")),
           NetworkState.NONE);
-  private static final AddressPool LAN = Pools.pool("lan").with(List.of(), NETWORK);
+  private static final AddressPool LAN =
+      Pools.permissive(Pools.pool("lan")).with(List.of(), NETWORK);
 
   private final Apiserver api = Apiserver.with(LAN);
   private final List<DhcpLease> granted = new ArrayList<>();

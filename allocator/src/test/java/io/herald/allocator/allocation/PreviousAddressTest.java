@@ -10,6 +10,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.ServiceAnnotation;
+import io.herald.model.testing.Pools;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -113,18 +114,7 @@ class PreviousAddressTest {
           default/copy=10.0.0.4  | 10.0.0.4
           """)
   void copiedOrForgedRecord_takesNoUsedAddress_andOpensNoPool(String record, String expected) {
-    AddressPool base = pool("reserved", "10.9.0.1-10.9.0.2");
-    var reserved =
-        new AddressPool(
-            base.name(),
-            base.labels(),
-            base.ranges(),
-            false,
-            false,
-            base.serviceAllocation(),
-            base.gateways(),
-            base.network(),
-            Map.of());
+    AddressPool reserved = Pools.manual(pool("reserved", "10.9.0.1-10.9.0.2"));
     api.pools(LAN, reserved)
         .apply(service("copy").created(0).annotation(RECORD, record))
         .reconcile();

@@ -14,6 +14,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.ServiceAnnotation;
+import io.herald.model.testing.Pools;
 import io.herald.model.testing.ServiceBuilder;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,8 @@ class RestoreTest {
 
   private static final String RECORD = ServiceAnnotation.LAST_ADDRESSES.key();
 
-  private final Apiserver api = Apiserver.with(pool("lan", "10.0.0.1-10.0.0.20", "fd00::/64"));
+  private final Apiserver api =
+      Apiserver.with(Pools.permissive(pool("lan", "10.0.0.1-10.0.0.20", "fd00::/64")));
 
   @ParameterizedTest(name = "{0} Services in each pass")
   @ValueSource(ints = {1, 2, 6})

@@ -158,6 +158,7 @@ class ServiceClaimsTest {
 
   @Test
   void twoRequestedAddressesOfOneFamily_areBothServed_untilTheOldOneIsRemoved() {
+    api.pools(Pools.permissive(LAN));
     api.apply(api.edit("a").annotation(REQUEST, "10.0.0.1,10.0.0.4"));
     settle();
     assertThat(api.status("a")).containsExactly("10.0.0.1", "10.0.0.4");

@@ -4,6 +4,7 @@ import static io.herald.model.testing.Pools.pool;
 import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.model.testing.Pools;
 import io.herald.model.testing.ServiceBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ class SharingGraceTest {
   private static final String SHARED = "10.0.0.1";
   private static final List<String> NAMES = List.of("s0", "s1", "s2");
 
-  private final Apiserver api = Apiserver.with(pool("p", "10.0.0.1-10.0.0.9"));
+  private final Apiserver api = Apiserver.with(Pools.permissive(pool("p", "10.0.0.1-10.0.0.9")));
 
   private void share(UnaryOperator<ServiceBuilder> spec) {
     for (int i = 0; i < NAMES.size(); i++) {

@@ -12,6 +12,7 @@ import io.herald.model.snapshot.Labels;
 import io.herald.model.snapshot.Omissions;
 import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.model.testing.Pools;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -65,7 +66,7 @@ class UnreadServicesTest {
   @Test
   void unreadPorts_existingSharersKeepTheAddress_newServiceGetsAnother() {
     Apiserver api =
-        Apiserver.with(pool("p", "10.0.0.1-10.0.0.9"))
+        Apiserver.with(Pools.permissive(pool("p", "10.0.0.1-10.0.0.9")))
             .apply(
                 service("a").sharing("k").ports(80).ingress("10.0.0.1"),
                 service("b")
@@ -92,7 +93,7 @@ class UnreadServicesTest {
   @Test
   void namespaceOverBudget_keepsItsAddresses_andGetsNewOnesOnlyOnceItFits() {
     Apiserver api =
-        Apiserver.with(pool("p", "10.0.0.1-10.0.0.9"))
+        Apiserver.with(Pools.permissive(pool("p", "10.0.0.1-10.0.0.9")))
             .apply(
                 service("flood/old")
                     .annotation(ServiceAnnotation.ADDRESSES.key(), "2")

@@ -11,6 +11,7 @@ import io.herald.commands.client.DownNodes;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.ApiRecordsOutput;
 import io.herald.commands.report.DataPlaneNote;
+import io.herald.commands.report.ExternalIpsCheck;
 import io.herald.commands.report.FixAdvice;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.ReturnPaths;
@@ -123,6 +124,7 @@ public final class DoctorCommand extends ClusterSubcommand {
                   .flatMap(service -> AllocatorProblems.ofObject(service).stream())
                   .toList()));
     }
+    findings.addAll(ExternalIpsCheck.read(client.cluster(), progress::note).findings());
     List<String> replies = returnPathNotes(client, progress, speakers);
     ReportedChecks checks = new ReportedChecks(speakers);
     List<String> notes = new ArrayList<>();

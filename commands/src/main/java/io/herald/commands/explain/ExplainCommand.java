@@ -12,6 +12,7 @@ import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.ApiRecordsOutput;
 import io.herald.commands.report.DynamicPoolRows;
+import io.herald.commands.report.ExternalIpsCheck;
 import io.herald.commands.report.FixAdvice;
 import io.herald.commands.report.NodeRulesNotes;
 import io.herald.commands.report.ProblemOutput;
@@ -134,7 +135,11 @@ public final class ExplainCommand extends ClusterSubcommand {
             ? TestedAddresses.run(found, object, client, speakers)
             : TestedAddresses.NONE;
     Diagnosis diagnosis = tests.failure().orElse(announcement);
-    List<Problem> problems = decision.problems();
+    List<Problem> problems =
+        Stream.concat(
+                decision.problems().stream(),
+                ExternalIpsCheck.read(client.cluster(), progress::note).findings(key).stream())
+            .toList();
     if (!diagnosis.remedy().isText() || !problems.isEmpty()) {
       FixAdvice advice = FixAdvice.read(client);
       diagnosis = diagnosis.wordedBy(advice);

@@ -5,6 +5,7 @@ import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.AllocationState;
+import io.herald.allocator.allocation.ForeignHolders;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.explain.DecisionPass;
@@ -110,14 +111,18 @@ public final class AllocatorDecisions {
     AddressHolders holders = new AddressHolders(facts.snapshot().nodes(), facts.speakers());
     allocationSettings =
         new AllocationSettings(
-            settings.loadBalancerClass(),
-            NODE,
-            facts.quarantined().stream()
-                .collect(
-                    Collectors.toMap(
-                        at -> at,
-                        at ->
-                            new Occupant(Optional.empty(), holders.of(at).stream().findFirst()))));
+                settings.loadBalancerClass(),
+                NODE,
+                facts.quarantined().stream()
+                    .collect(
+                        Collectors.toMap(
+                            at -> at,
+                            at ->
+                                new Occupant(
+                                    Optional.empty(), holders.of(at).stream().findFirst()))))
+            .withForeign(
+                new ForeignHolders(
+                    AllocationState.fromPlan(facts.plan()).foreignAddresses(), false));
     placementSettings =
         new PlacementSettings(
             settings.ignoreExcludeLabel(),

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.configuration.ConfigMapSource;
 import io.herald.configuration.LegacyConverter;
 import io.herald.configuration.LegacyConverter.Conversion;
+import io.herald.kubernetes.watch.ObjectReader;
 import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
 import io.herald.model.meta.ObjectRef;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,21 @@ class LegacyConverterTest {
     Conversion conversion = convert(text);
     assertThat(conversion.problems()).noneMatch(ConfigurationProblem::isError);
     return TreeWriter.yamlDocuments(conversion.resources());
+  }
+
+  @Test
+  void permissionsOfTheConfigMap_goToItsPools() {
+    ConfigMapSource source =
+        ObjectReader.configMap(
+            Json.parse(
+                """
+        {"metadata": {"name": "config", "annotations": {"herald.io/allow-several-addresses": "shop"}},
+         "data": {"config": "address-pools: [{name: a, protocol: layer2, addresses: [10.0.0.0/29]}]"}}
+        """));
+
+    assertThat(
+            TreeWriter.yamlDocuments(LegacyConverter.convert(source, "herald-system").resources()))
+        .containsOnlyOnce("herald.io/allow-several-addresses: shop");
   }
 
   static final String EVERY_KEY =

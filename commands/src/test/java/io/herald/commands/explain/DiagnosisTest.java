@@ -169,7 +169,13 @@ class DiagnosisTest {
   @MethodSource("foreign")
   void foreignAddress_isAnnouncedOnRequest(String cause, String service) {
     Diagnosis diagnosis =
-        scene(POOL, ADVERTISEMENT, service, ON_N1)
+        scene(
+                POOL.replace(
+                    "herald-system}",
+                    "herald-system, annotations: {herald.io/allow-foreign-addresses: default}}"),
+                ADVERTISEMENT,
+                service,
+                ON_N1)
             .speaker("n3", "\"announced\": [{\"address\": \"192.168.1.210\"}]")
             .diagnosis();
 

@@ -6,6 +6,8 @@ import io.herald.configuration.ResourceKind;
 import io.herald.configuration.ResourceSource;
 import io.herald.kubernetes.client.Selection;
 import io.herald.model.config.AddressPool;
+import io.herald.model.config.PoolPermission;
+import io.herald.model.config.PoolPermissions;
 import io.herald.model.json.Json;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.Hashes;
@@ -71,15 +73,23 @@ public final class ObjectReader {
           .withLimit(Exposure.MAX_PORTS, "ports")
           .withLimit(1, "endpoints addresses");
 
+  private static final String[] PERMISSIONS =
+      Stream.of(PoolPermission.values())
+          .map(permission -> "metadata annotations " + permission.annotation())
+          .toArray(String[]::new);
+
   static final Selection CONFIG_MAP =
-      Selection.of("data " + ConfigMapSource.KEY, "binaryData " + ConfigMapSource.KEY);
+      Selection.of("data " + ConfigMapSource.KEY, "binaryData " + ConfigMapSource.KEY)
+          .and(PERMISSIONS);
 
   static final Selection RESOURCE =
-      LABELS.and(
-          "spec",
-          "status network",
-          "metadata annotations " + AddressPool.GATEWAY,
-          "metadata annotations " + AddressPool.RESERVATIONS);
+      LABELS
+          .and(
+              "spec",
+              "status network",
+              "metadata annotations " + AddressPool.GATEWAY,
+              "metadata annotations " + AddressPool.RESERVATIONS)
+          .and(PERMISSIONS);
 
   private ObjectReader() {}
 
@@ -271,9 +281,14 @@ public final class ObjectReader {
   /** Extracts the text of a configuration in the format of MetalLB v0.9 from a ConfigMap. */
   public static ConfigMapSource configMap(JsonObject object) {
     return ConfigMapSource.of(
-        ref("v1", "ConfigMap", object),
-        configuration(object, "data"),
-        configuration(object, "binaryData"));
+            ref("v1", "ConfigMap", object),
+            configuration(object, "data"),
+            configuration(object, "binaryData"))
+        .withPermissions(permissions(object));
+  }
+
+  private static PoolPermissions permissions(JsonObject object) {
+    return PoolPermissions.of(name -> Json.text(metadata(object), "annotations", name));
   }
 
   private static Optional<String> configuration(JsonObject configMap, String field) {
@@ -299,6 +314,7 @@ public final class ObjectReader {
             ref(known, kind.kind(), object), labels(object), Json.child(object, "spec"), asWritten)
         .withGateway(Json.text(metadata(object), "annotations", AddressPool.GATEWAY))
         .withReservations(Json.text(metadata(object), "annotations", AddressPool.RESERVATIONS))
+        .withPermissions(permissions(object))
         .withNetwork(NetworkStateJson.read(Json.child(object, "status", "network")));
   }
 

@@ -20,18 +20,25 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Converts the two parts of an address book to and from the values of a Secret, which are
- * compressed JSON in base64.
+ * Converts the parts of an address book to and from the values of a Secret, which are compressed
+ * JSON in base64. An unreadable part or entry is skipped, and costs nothing else.
  */
 final class AddressBookFormat {
+  private static final Logger log = LoggerFactory.getLogger(AddressBookFormat.class);
+
   static final String CLAIMS = "claims.json.gz";
   static final String MOVES = "moves.json.gz";
+  static final String FOREIGN = "foreign.json.gz";
 
   /**
    * The most moves that are stored, so that the Secret stays below its limit of 1 MiB. Addresses
@@ -60,14 +67,16 @@ final class AddressBookFormat {
 
   static Map<ServiceKey, AddressClaim> readClaims(String value) {
     Map<ServiceKey, AddressClaim> claims = new HashMap<>();
-    for (JsonObject claim : Json.objects(unpack(value), "claims")) {
-      claims.put(
-          ServiceKey.parse(Json.text(claim, "service")),
-          new AddressClaim(
-              addresses(claim),
-              Instant.parse(Json.text(claim, "since")),
-              AddressClaim.Kind.valueOf(Json.text(claim, "kind"))));
-    }
+    forEachEntry(
+        value,
+        "claims",
+        claim ->
+            claims.put(
+                ServiceKey.parse(Json.text(claim, "service")),
+                new AddressClaim(
+                    addresses(claim),
+                    Instant.parse(Json.text(claim, "since")),
+                    AddressClaim.Kind.valueOf(Json.text(claim, "kind")))));
     return claims;
   }
 
@@ -101,18 +110,70 @@ final class AddressBookFormat {
 
   static Map<IpAddress, List<Move>> readMoves(String value) {
     Map<IpAddress, List<Move>> moves = new HashMap<>();
-    for (JsonObject stored : Json.objects(unpack(value), "moves")) {
-      Move move =
-          new Move(
-              Json.text(stored, "from"),
-              Json.text(stored, "to"),
-              Instant.parse(Json.text(stored, "at")),
-              Json.text(stored, "reason"));
-      addresses(stored)
-          .forEach(
-              address -> moves.computeIfAbsent(address, unused -> new ArrayList<>()).add(move));
-    }
+    forEachEntry(
+        value,
+        "moves",
+        stored -> {
+          Move move =
+              new Move(
+                  Json.text(stored, "from"),
+                  Json.text(stored, "to"),
+                  Instant.parse(Json.text(stored, "at")),
+                  Json.text(stored, "reason"));
+          addresses(stored)
+              .forEach(
+                  address -> moves.computeIfAbsent(address, unused -> new ArrayList<>()).add(move));
+        });
     return moves;
+  }
+
+  static String writeForeign(Map<ServiceKey, List<IpAddress>> foreign) {
+    return pack(
+        Json.object(
+            field(
+                "foreign",
+                Json.array(
+                    new TreeMap<>(foreign).entrySet(),
+                    entry ->
+                        Json.object(
+                            field("service", entry.getKey().toString()),
+                            field(
+                                "addresses",
+                                Json.array(entry.getValue(), IpAddress::toString)))))));
+  }
+
+  /** Reads the foreign addresses. The result is empty if the part is missing or unreadable. */
+  static Optional<Map<ServiceKey, List<IpAddress>>> readForeign(String value) {
+    Map<ServiceKey, List<IpAddress>> foreign = new HashMap<>();
+    boolean isPresent =
+        forEachEntry(
+            value,
+            "foreign",
+            entry -> foreign.put(ServiceKey.parse(Json.text(entry, "service")), addresses(entry)));
+    return isPresent ? Optional.of(foreign) : Optional.empty();
+  }
+
+  /** Passes each entry of a part to {@code reader}, and returns whether the part could be read. */
+  private static boolean forEachEntry(String value, String part, Consumer<JsonObject> reader) {
+    List<JsonObject> entries = new ArrayList<>();
+    boolean isReadable =
+        !value.isEmpty()
+            && tryReading(part, () -> entries.addAll(Json.objects(unpack(value), part)));
+    entries.forEach(entry -> tryReading("an entry of " + part, () -> reader.accept(entry)));
+    return isReadable;
+  }
+
+  private static boolean tryReading(String what, Runnable reading) {
+    try {
+      reading.run();
+      return true;
+    } catch (RuntimeException e) {
+      log.atWarn()
+          .addKeyValue("skipped", what)
+          .addKeyValue("reason", e)
+          .log("a part of the address book is damaged");
+      return false;
+    }
   }
 
   private static List<IpAddress> addresses(JsonObject object) {
@@ -130,9 +191,6 @@ final class AddressBookFormat {
   }
 
   private static JsonObject unpack(String value) {
-    if (value.isEmpty()) {
-      return new JsonObject();
-    }
     try (var gzip =
         new GZIPInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(value)))) {
       return Json.parse(new String(gzip.readAllBytes(), StandardCharsets.UTF_8));

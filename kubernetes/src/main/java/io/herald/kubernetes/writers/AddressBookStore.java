@@ -48,9 +48,7 @@ public final class AddressBookStore implements AutoCloseable {
     secrets = "/api/v1/namespaces/" + namespace + "/secrets";
   }
 
-  /**
-   * Reads the book. A missing or damaged one reads as empty, and a failed request gives no result.
-   */
+  /** Reads the book. A missing one reads as empty, and a failed request gives no result. */
   public CompletionStage<Optional<AddressBook>> read() {
     return CompletableFuture.supplyAsync(this::ask, task -> Threads.start(NAME, task));
   }
@@ -71,16 +69,10 @@ public final class AddressBookStore implements AutoCloseable {
 
   static AddressBook parse(JsonObject secret) {
     JsonObject data = Json.child(secret, "data");
-    try {
-      return new AddressBook(
-          AddressBookFormat.readClaims(Json.text(data, AddressBookFormat.CLAIMS)),
-          AddressBookFormat.readMoves(Json.text(data, AddressBookFormat.MOVES)));
-    } catch (RuntimeException e) {
-      log.atWarn()
-          .addKeyValue("reason", e)
-          .log("the Secret {} is damaged, and will be replaced", NAME);
-      return AddressBook.EMPTY;
-    }
+    return new AddressBook(
+        AddressBookFormat.readClaims(Json.text(data, AddressBookFormat.CLAIMS)),
+        AddressBookFormat.readMoves(Json.text(data, AddressBookFormat.MOVES)),
+        AddressBookFormat.readForeign(Json.text(data, AddressBookFormat.FOREIGN)));
   }
 
   public void store(AddressBook book) {
@@ -98,6 +90,15 @@ public final class AddressBookStore implements AutoCloseable {
     if (book.equals(stored)) {
       return;
     }
+    JsonObject data =
+        Json.object(
+            field(AddressBookFormat.CLAIMS, AddressBookFormat.writeClaims(book.claims())),
+            field(AddressBookFormat.MOVES, AddressBookFormat.writeMoves(book.moves())));
+    book.foreign()
+        .ifPresent(
+            foreign ->
+                data.addProperty(
+                    AddressBookFormat.FOREIGN, AddressBookFormat.writeForeign(foreign)));
     JsonObject secret =
         Json.object(
             field("apiVersion", "v1"),
@@ -107,11 +108,7 @@ public final class AddressBookStore implements AutoCloseable {
                 Json.object(
                     field("name", NAME),
                     field("labels", Json.object(field("app.kubernetes.io/name", "herald"))))),
-            field(
-                "data",
-                Json.object(
-                    field(AddressBookFormat.CLAIMS, AddressBookFormat.writeClaims(book.claims())),
-                    field(AddressBookFormat.MOVES, AddressBookFormat.writeMoves(book.moves())))));
+            field("data", data));
     try {
       writes.send("PUT", secrets + "/" + NAME, secret, ApiConnection.OBJECT);
     } catch (ApiException e) {

@@ -9,9 +9,15 @@ import io.herald.model.api.Move;
 import io.herald.model.json.Json;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServiceKey;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 
 class AddressBookFormatTest {
@@ -26,6 +32,11 @@ class AddressBookFormatTest {
           + "CBKm/YBxwN0pImEkxDN4uFad7CoWu1qwWQs3nS3PKpoftuGca2nthYN4TAFDChHG1f+G4zec33D5pIvr"
           + "qjdnLavbHh3/N3kzWOUsB6LNO65PNxwbBeAAAAA=";
 
+  /** The value that stored format 11 adds. */
+  private static final String FOREIGN =
+      "H4sIAAAAAAACAw3KMQ6AIAwF0Lv82SBlwl7FMIhUZRFDEx0Id5f5vYajVMnnDV4bVOqbdw"
+          + "FDr/LMn0RM2FKqoio6CmhxxhpnaICzljhFz0wIPfQf6gfagUwAAAA=";
+
   private static final IpAddress ONE = IpAddress.parse("192.0.2.1");
   private static final IpAddress TWO = IpAddress.parse("2001:db8::1");
   private static final Instant AT = Instant.parse("2027-01-05T10:00:00Z");
@@ -38,7 +49,8 @@ class AddressBookFormatTest {
                   new AddressClaim(List.of(ONE, TWO), AT, AddressClaim.Kind.DELETED),
               ServiceKey.parse("shop/db"),
                   new AddressClaim(List.of(ONE), AT, AddressClaim.Kind.DISPLACED)),
-          Map.of(ONE, List.of(LATER, EARLIER), TWO, List.of(EARLIER)));
+          Map.of(ONE, List.of(LATER, EARLIER), TWO, List.of(EARLIER)),
+          Optional.empty());
 
   private static AddressBook read(String claims, String moves) {
     return AddressBookStore.parse(
@@ -63,7 +75,39 @@ class AddressBookFormatTest {
   }
 
   @Test
-  void damagedSecret_readsAsEmpty() {
-    assertThat(read(CLAIMS.substring(0, 40), MOVES)).isEqualTo(AddressBook.EMPTY);
+  void damagedPart_costsOnlyThatPart() {
+    assertThat(read(CLAIMS.substring(0, 40), MOVES))
+        .isEqualTo(new AddressBook(Map.of(), BOOK.moves(), Optional.empty()));
+  }
+
+  @Test
+  void unreadableEntry_costsOnlyThatEntry() throws IOException {
+    String claims =
+        """
+        {"claims": [
+          {"service": "a/new-kind", "addresses": [], "since": "2027-01-05T10:00:00Z", "kind": "LENT"},
+          {"service": "a/no-time", "addresses": ["192.0.2.9"], "kind": "DELETED"},
+          {"service": "shop/db", "addresses": ["192.0.2.1"], "since": "2027-01-05T10:00:00Z", "kind": "DISPLACED"}]}
+        """;
+    var bytes = new ByteArrayOutputStream();
+    try (var gzip = new GZIPOutputStream(bytes)) {
+      gzip.write(claims.getBytes(StandardCharsets.UTF_8));
+    }
+
+    AddressBook book = read(Base64.getEncoder().encodeToString(bytes.toByteArray()), MOVES);
+
+    assertThat(book.claims()).containsOnlyKeys(ServiceKey.parse("shop/db"));
+    assertThat(book.moves()).isEqualTo(BOOK.moves());
+  }
+
+  @Test
+  void foreignAddresses_areReadFromStoredAndWrittenBytes_andNoneIsARecordToo() {
+    var foreign = Map.of(ServiceKey.parse("shop/web"), List.of(ONE, TWO));
+
+    assertThat(AddressBookFormat.readForeign(FOREIGN)).contains(foreign);
+    assertThat(AddressBookFormat.readForeign(AddressBookFormat.writeForeign(foreign)))
+        .contains(foreign);
+    assertThat(AddressBookFormat.readForeign(AddressBookFormat.writeForeign(Map.of())))
+        .contains(Map.of());
   }
 }

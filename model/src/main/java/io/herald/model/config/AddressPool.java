@@ -24,6 +24,7 @@ import java.util.Set;
  *     allocator adds those addresses to {@code ranges}
  * @param reservations the addresses that only one Service may get, each with its {@code
  *     namespace/name}
+ * @param permissions what the pool allows beyond one allocated address of each IP family
  */
 public record AddressPool(
     String name,
@@ -34,7 +35,8 @@ public record AddressPool(
     Optional<ServiceAllocation> serviceAllocation,
     List<IpAddress> gateways,
     PoolNetwork network,
-    Map<IpAddress, String> reservations) {
+    Map<IpAddress, String> reservations,
+    PoolPermissions permissions) {
 
   /**
    * The annotation of an IPAddressPool that names its gateways: the routers to which nodes send the
@@ -74,7 +76,8 @@ public record AddressPool(
         serviceAllocation,
         List.of(),
         PoolNetwork.NONE,
-        Map.of());
+        Map.of(),
+        PoolPermissions.NONE);
   }
 
   public AddressPool with(List<IpRange> nextRanges, PoolNetwork nextNetwork) {
@@ -87,7 +90,8 @@ public record AddressPool(
         serviceAllocation,
         gateways,
         nextNetwork,
-        reservations);
+        reservations,
+        permissions);
   }
 
   public AddressPool withReservations(Map<IpAddress, String> others) {
@@ -100,6 +104,21 @@ public record AddressPool(
         serviceAllocation,
         gateways,
         network,
+        others,
+        permissions);
+  }
+
+  public AddressPool withPermissions(PoolPermissions others) {
+    return new AddressPool(
+        name,
+        labels,
+        ranges,
+        autoAssign,
+        avoidBuggyIps,
+        serviceAllocation,
+        gateways,
+        network,
+        reservations,
         others);
   }
 

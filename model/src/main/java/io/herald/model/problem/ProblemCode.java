@@ -35,6 +35,8 @@ public enum ProblemCode {
   NODE_WITHOUT_SPEAKER("NodeWithoutSpeaker"),
   NOT_ANNOUNCED("NotAnnounced"),
   NOT_SPREAD("NotSpread"),
+  EXTERNAL_IP_OF_OTHER_NAMESPACE("ExternalIPOfOtherNamespace"),
+  KEPT_WITHOUT_PERMISSION("KeptWithoutPermission"),
   OTHER_LOAD_BALANCER("OtherLoadBalancer"),
   OUTSIDE_NODE_NETWORKS("OutsideNodeNetworks"),
   PERMISSION_MISSING("PermissionMissing"),

@@ -1,6 +1,7 @@
 package io.herald.model.testing;
 
 import io.herald.model.config.AddressPool;
+import io.herald.model.config.PoolPermissions;
 import io.herald.model.config.ServiceAllocation;
 import io.herald.model.meta.LabelSelector;
 import io.herald.model.net.IpRange;
@@ -63,6 +64,11 @@ public final class Pools {
         pool.autoAssign(),
         pool.avoidBuggyIps(),
         Optional.of(rule));
+  }
+
+  /** Returns the pool with all permissions for all namespaces. */
+  public static AddressPool permissive(AddressPool pool) {
+    return pool.withPermissions(PoolPermissions.of(annotation -> "true"));
   }
 
   public static ServiceAllocation forNamespaces(int priority, String... namespaces) {

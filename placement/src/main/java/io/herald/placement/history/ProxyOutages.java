@@ -127,6 +127,8 @@ final class ProxyOutages {
     outage.rules().forEach(rule -> current.add(rule.address()));
     Set<IpAddress> doubtful = new HashSet<>(current);
     boolean dead = now - downSince.computeIfAbsent(node, unused -> now) >= DEAD_TIMEOUT.toNanos();
+    Set<IpAddress> allocated = new HashSet<>();
+    snapshot.services().values().forEach(service -> allocated.addAll(service.ingress()));
     for (Service service : snapshot.services().values()) {
       ServiceKey key = service.key();
       if (changedAt.getOrDefault(key, now) - outage.syncedAt() < 0) {
@@ -134,14 +136,14 @@ final class ProxyOutages {
       }
       if (now - outage.outdatedSince().computeIfAbsent(key, unused -> now)
           >= GRACE_PERIOD.toNanos()) {
-        ProxyRules.addresses(service).forEach(current::remove);
+        ProxyRules.ownAddresses(service, allocated).forEach(current::remove);
       }
       if (!failsClients(node, outage, ProxyRules.of(service, snapshot))) {
         outage.brokenSince().remove(key);
       } else if (now - outage.brokenSince().computeIfAbsent(key, unused -> now)
               >= GRACE_PERIOD.toNanos()
           && dead) {
-        ProxyRules.addresses(service).forEach(doubtful::remove);
+        ProxyRules.ownAddresses(service, allocated).forEach(doubtful::remove);
       }
     }
     doubtful.removeAll(current);

@@ -24,6 +24,15 @@ record ProxyRules(Service service, Endpoints endpoints) {
     return Stream.concat(service.ingress().stream(), service.externalIps().stream()).toList();
   }
 
+  /**
+   * Returns the Service's addresses, without the external IPs that are allocated to other Services.
+   * Any tenant can name those, and must not get them moved by changing a Service of its own.
+   */
+  static Stream<IpAddress> ownAddresses(Service service, Set<IpAddress> allocated) {
+    return addresses(service).stream()
+        .filter(address -> service.ingress().contains(address) || !allocated.contains(address));
+  }
+
   /** Returns whether a proxy has to rewrite these rules to get the wanted ones. */
   boolean differFrom(ProxyRules wanted) {
     return !endpoints.equals(wanted.endpoints)

@@ -368,8 +368,7 @@ class UnhealthyNodesTest {
     return IpAddress.parse("10.0.0." + name);
   }
 
-  @Test
-  void addressGoesToAnotherService_aNodeWithoutKubeProxyHasNoRulesForIt() {
+  private void stopKubeProxyOnA() {
     site.speakers.replaceAll(
         (node, report) -> {
           KubeProxy state = node.equals("a") ? KubeProxy.DOWN : KubeProxy.HEALTHY;
@@ -377,6 +376,32 @@ class UnhealthyNodesTest {
               Optional.empty(),
               new CheckReport(CheckReport.Result.WORKS, state, Map.of(), List.of()));
         });
+  }
+
+  @Test
+  void tenantNamesAnAddressInItsExternalIps_theRulesForItStayCurrent() {
+    site.service(ServiceBuilder.service("web").ingress(VIP), VIP);
+    site.speakers.replaceAll(
+        (node, report) -> report.withChecks(Optional.empty(), proxy(false, true)));
+    place();
+    now += Duration.ofMinutes(2).toNanos();
+    place();
+    stopKubeProxyOnA();
+    place();
+
+    var tenant = ServiceBuilder.service("team/thief").noLoadBalancer().externalIps(VIP).build();
+    site.services.put(tenant.key(), tenant);
+    place();
+    now += Duration.ofMinutes(2).toNanos();
+    place();
+
+    assertThat(site.nodes.get("a").frozenRules())
+        .contains(new FrozenRules(Set.of(IpAddress.parse(VIP)), Set.of()));
+  }
+
+  @Test
+  void addressGoesToAnotherService_aNodeWithoutKubeProxyHasNoRulesForIt() {
+    stopKubeProxyOnA();
     site.service(ServiceBuilder.service("old").ingress(VIP), VIP);
     place();
     assertThat(site.nodes.get("a").frozenRules())

@@ -137,6 +137,8 @@ class AddressMemoryIT extends TrafficFixture {
   @Test
   void serviceIsRenumbered_noRequestFails() {
     install("192.168.1.170-192.168.1.171");
+    herald.kubectl(
+        "-n herald-system annotate ipaddresspool lan herald.io/allow-several-addresses=default");
     herald.web("moving", 3);
     String old = herald.awaitAddress("moving");
     String next = "192.168.1.171";

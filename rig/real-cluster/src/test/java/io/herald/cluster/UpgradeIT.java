@@ -133,6 +133,50 @@ class UpgradeIT {
         address -> assertThat(cluster.client().answers(address, begun).moves()).isZero());
   }
 
+  @Test
+  void severalAndForeignAddresses_stayThroughAnUpgrade_aRestartOfAllSpeakers_andTheWayBack(
+      @TempDir Path folder) throws Exception {
+    var release = installRelease(folder, "base");
+    herald.pool("192.168.1.210-192.168.1.219");
+    herald.web("web", 1);
+    herald.kubectl("annotate service web herald.io/addresses=3");
+    var several = herald.awaitAddresses("web", 3);
+    herald.apply(TenantsIT.FOREIGN.formatted("foreign", "default", "192.168.1.218"));
+    herald.awaitPage("192.168.1.218");
+    Runnable assertUnchanged =
+        () -> {
+          assertThat(herald.addresses("web")).isEqualTo(several);
+          several.forEach(herald::awaitAnnouncer);
+          herald.awaitAnnouncer("192.168.1.218");
+        };
+
+    try (var probe =
+        herald
+            .cluster()
+            .client()
+            .start(ProbeSpec.tcp("192.168.1.218", 80).every(50).timeout(3000))) {
+      use(THIS_VERSION, "base");
+      assertThat(probe.stop().lost()).isZero();
+    }
+    assertUnchanged.run();
+    herald.apply(TenantsIT.FOREIGN.formatted("late", "default", "192.168.1.219"));
+    herald.awaitEvents("late", "ForeignAddressRefused");
+    herald.replaceSpeakers();
+    herald.awaitSpeakers();
+    assertUnchanged.run();
+    var doctor =
+        new Terminal(herald.cluster(), Files.createDirectory(folder.resolve("user")))
+            .run("bin/herald doctor")
+            .output();
+    assertThat(doctor)
+        .containsOnlyOnce("again: default/web")
+        .containsOnlyOnce("again: default/foreign");
+    assertThat(herald.page("192.168.1.219", 80)).isEmpty();
+
+    use(release, "base");
+    assertUnchanged.run();
+  }
+
   private void awaitOwner(List<String> addresses, Node node) {
     TestCluster.poll(
         addresses + " on " + node,

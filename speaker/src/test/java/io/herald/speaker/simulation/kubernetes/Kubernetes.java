@@ -2,6 +2,7 @@ package io.herald.speaker.simulation.kubernetes;
 
 import static io.herald.speaker.simulation.VirtualTime.MS;
 
+import com.google.gson.JsonObject;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
@@ -29,6 +30,9 @@ public final class Kubernetes {
   public final List<ClusterNode> nodes = new ArrayList<>();
   public final List<LoadBalancer> services = new ArrayList<>();
   public final List<Deployment> deployments = new ArrayList<>();
+
+  /** The pools, which every node may announce. A test may replace them before time passes. */
+  List<JsonObject> pools = List.of(Manifests.pool("all", Manifests.POOL));
 
   /** The longest delay of the EndpointSlice controller, in milliseconds. */
   public int sliceLag = 20;

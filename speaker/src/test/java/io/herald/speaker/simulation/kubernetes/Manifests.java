@@ -22,16 +22,12 @@ final class Manifests {
   static final String NAMESPACE = "default";
   static final String POOL = "192.168.1.200-192.168.1.250";
 
-  /** One pool, which every node may announce. */
-  private static final List<JsonObject> CONFIGURATION =
-      List.of(
-          resource("IPAddressPool", field("addresses", one(POOL))), resource("L2Advertisement"));
-
   private Manifests() {}
 
   /** Returns all objects that an allocator lists. */
   static List<JsonObject> all(Kubernetes cluster) {
-    List<JsonObject> objects = new ArrayList<>(CONFIGURATION);
+    List<JsonObject> objects = new ArrayList<>(cluster.pools);
+    objects.add(resource("L2Advertisement", "all"));
     objects.add(apiService());
     cluster.registeredNodes().forEach(node -> objects.add(node(node)));
     for (LoadBalancer service : cluster.services) {
@@ -53,11 +49,24 @@ final class Manifests {
             field("ports", ports(List.of(new ServicePort("TCP", 443))))));
   }
 
-  private static JsonObject resource(String kind, Field... spec) {
+  static JsonObject pool(String name, String addresses) {
+    return resource("IPAddressPool", name, field("addresses", one(addresses)));
+  }
+
+  /** Returns a pool that every Service tries before those without a priority. */
+  static JsonObject preferredPool(String name, String addresses) {
+    return resource(
+        "IPAddressPool",
+        name,
+        field("addresses", one(addresses)),
+        child("serviceAllocation", field("priority", 1)));
+  }
+
+  private static JsonObject resource(String kind, String name, Field... spec) {
     return object(
         field("apiVersion", "metallb.io/v1beta1"),
         field("kind", kind),
-        child("metadata", field("name", "all"), field("namespace", "herald")),
+        child("metadata", field("name", name), field("namespace", "herald")),
         child("spec", spec));
   }
 

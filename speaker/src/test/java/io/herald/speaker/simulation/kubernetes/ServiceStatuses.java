@@ -38,6 +38,9 @@ final class ServiceStatuses {
     } else if (!update.service().resourceVersion().equals("" + service.resourceVersion)) {
       return new StatusResult.Conflict();
     }
+    if (update.ingress().size() > 1) {
+      throw new Violation(service + " gets " + update.ingress() + " without its pool's permission");
+    }
     IpAddress address = update.ingress().stream().findFirst().orElse(null);
     boolean moves = !Objects.equals(address, service.address);
     if (moves) {

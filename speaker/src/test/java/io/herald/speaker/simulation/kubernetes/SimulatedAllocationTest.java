@@ -9,8 +9,11 @@ import io.herald.speaker.simulation.Machine;
 import io.herald.speaker.simulation.World;
 import io.herald.speaker.simulation.traffic.Clients;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the real allocators against the model of the API server. {@link ServiceStatuses} checks each
@@ -156,6 +159,43 @@ class SimulatedAllocationTest {
     assertThat(world.machines)
         .noneMatch(machine -> machine.answers(old))
         .anyMatch(machine -> machine.answers(service.address));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void greedyServicesComeAndGo_speakersRestart_poolsKeepTheirOrderAndTheBroadcastAddressIsLast(
+      long seed) {
+    kubernetes.pools =
+        List.of(
+            Manifests.pool("all", "192.168.1.248/29"),
+            Manifests.preferredPool("first", "192.168.1.200/32"));
+    Random random = new Random(seed);
+    Deployment app = kubernetes.deploy(kubernetes.nodes);
+    world.run(10_000 * MS);
+    for (int step = 0; step < 16; step++) {
+      if (random.nextInt(4) == 0) {
+        List<Machine> restarted = random.nextBoolean() ? world.machines : List.of(holder());
+        restarted.forEach(Machine::kill);
+        world.run(1000 * MS);
+        restarted.forEach(Machine::start);
+        world.run(30_000 * MS);
+      }
+      if (kubernetes.services.size() > 2) {
+        kubernetes.services.get(random.nextInt(3)).delete();
+        world.run(1000 * MS);
+      }
+      boolean firstHasRoom = kubernetes.servicesAt(IpAddress.parse("192.168.1.200")).isEmpty();
+      LoadBalancer service =
+          kubernetes.expose(
+              app,
+              List.of(LoadBalancer.HTTP),
+              it -> it.annotations.put(ServiceAnnotation.ADDRESSES.key(), "16"));
+      world.run(2000 * MS);
+
+      assertThat(service.address)
+          .asString()
+          .matches(firstHasRoom ? ".*\\.200" : ".*\\.(24[89]|25[0-4])");
+    }
   }
 
   private LoadBalancer addService() {
