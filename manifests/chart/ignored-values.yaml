@@ -25,7 +25,7 @@ Herald's image has its own command:
   - speaker.command
 settings.HERALD_NETWORK_EXCLUDED_INTERFACES lists the excluded interfaces:
   - speaker.excludeInterfaces
-the speaker serves all metrics itself, over plain HTTP:
+the speaker serves all metrics itself, with its own certificate:
   - tls
   - prometheus.secureMetricsPort
   - prometheus.speakerMetricsTLSSecret
@@ -47,6 +47,9 @@ Herald runs FRR in its own way, with speaker.frr.enabled:
   - frrk8s
   - frr-k8s
   - speaker.frr.resources
+  - speaker.frr.tiniPath
+  - speaker.frr.dockerStartPath
+  - speaker.frr.securityContext
   - speaker.reloader
   - speaker.initContainers
   - speaker.bgpDebounceTimeout

@@ -24,6 +24,8 @@ speaker:
   logLevel: ""
   # Whether to announce from nodes labelled node.kubernetes.io/exclude-from-external-load-balancers as well.
   ignoreExcludeLB: false
+  # How often to repeat announcements, in seconds; 0 means every 60 s.
+  gratuitousARPInterval: 0
   # Whether speakers run on control plane nodes.
   tolerateMaster: true
   # These four values are merged into the manifests, and take precedence over them.
@@ -37,6 +39,8 @@ speaker:
   readinessProbe: {}
   # By default one speaker is updated at a time. For more: {rollingUpdate: {maxUnavailable: 10%}}
   updateStrategy: {}
+  # How many earlier versions of the speakers' DaemonSet Kubernetes keeps. "kubectl herald undo" needs at least one.
+  revisionHistoryLimit: null
   extraContainers: []
   # The following values apply to the speakers' pods.
   labels: {}
@@ -71,6 +75,13 @@ speaker:
       # An empty tag means the version of FRR that this chart was tested with.
       tag: ""
       pullPolicy: IfNotPresent
+
+# The checks before an upgrade that replaces MetalLB (docs/migrating.md).
+migration:
+  # "auto" checks an upgrade of a release that still has MetalLB's speakers. Argo CD needs true.
+  checks: auto
+  # Any of values, frrConfigurations, bgp, configuration, images and ports.
+  skipChecks: []
 
 rbac:
   create: true

@@ -71,6 +71,12 @@ spec:
                   format: int64
                   minimum: 0
                   maximum: 4294967295
+                asPathPrepend:
+                  description: How many more times the AS path has the node's AS number, for external neighbors only.
+                  type: integer
+                  format: int32
+                  minimum: 1
+                  maximum: 10
                 communities:
                   description: >-
                     Communities as 65000:100, large communities as large:65000:1:2, or the name of an alias

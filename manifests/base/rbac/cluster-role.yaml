@@ -16,6 +16,7 @@ rules:
   - apiGroups: [""]
     resources: [services/status]
     verbs: [patch]
+  # The first allocator reads from MetalLB's events which nodes have the clients.
   - apiGroups: [""]
     resources: [events]
-    verbs: [create, patch]
+    verbs: [create, patch, list]

@@ -5,6 +5,7 @@ file, so they also appear as comments above the DaemonSet.
 {{- define "herald.notes" -}}
 {{- $speaker := .Values.speaker }}
 {{- $container := include "herald.defaults" . | fromYaml }}
+{{- $fatal := include "herald.fatalValues" . }}
 {{- if not (include "herald.nodeRules" .) }}
 NOTE: The node rules are off, so every move of an address cuts its connections, and a takeover waits until its node has certainly failed. Set speaker.nodeRules.enabled=true to turn them on, which gives the speakers the capability NET_ADMIN.
 {{- end }}
@@ -12,9 +13,7 @@ NOTE: The node rules are off, so every move of an address cuts its connections, 
 NOTE: The speakers have the capability BPF and the nodes' /sys/fs/bpf, for the eBPF program that keeps connections with Cilium and on Talos. If your cluster forbids that, or does not need it, set speaker.nodeRules.ebpf=false.
 {{- end }}
 {{- with ($speaker.resources).limits }}
-{{- if and .memory (include "herald.less" (list .memory "200Mi")) }}
-WARNING: speaker.resources.limits.memory is {{ .memory }}, but a speaker uses about 200 MiB even in a small cluster, so expect it to stall or be killed. Set it to {{ $container.resources.limits.memory }} or more.
-{{- else if and .memory (include "herald.less" (list .memory $container.resources.limits.memory)) }}
+{{- if and .memory (include "herald.less" (list .memory $container.resources.limits.memory)) (not (contains "limits.memory" $fatal)) }}
 WARNING: speaker.resources.limits.memory is {{ .memory }}, so a speaker may run out of memory. Set it to {{ $container.resources.limits.memory }} or more.
 {{- end }}
 {{- if and .cpu (include "herald.less" (list .cpu "500m")) }}
@@ -28,12 +27,7 @@ WARNING: speaker.resources.limits.cpu is {{ .cpu }}, so a speaker starts slowly 
 WARNING: speaker.{{ $probe }} may fail on a busy node. Remove it to get timeoutSeconds {{ $default.timeoutSeconds }}, periodSeconds {{ $default.periodSeconds }} and failureThreshold {{ $default.failureThreshold }}.
 {{- end }}
 {{- end }}
-{{- if hasSuffix "metallb/speaker" $speaker.image.repository }}
-WARNING: speaker.image.repository is {{ $speaker.image.repository }}, which looks like MetalLB's image. Set it to the repository of Herald's image.
-{{- end }}
-{{- if regexMatch "^v0[.][0-9]+[.]" (toString $speaker.image.tag) }}
-WARNING: speaker.image.tag is {{ $speaker.image.tag }}, which looks like a version of MetalLB. Herald's tags have no "v". Remove it to get {{ .Chart.AppVersion }}.
-{{- end }}
+{{- replace "\n" "\nWARNING: " $fatal }}
 {{- $durations := (.Files.Get "setting-rules.yaml" | fromYaml).durations }}
 {{- range $name, $value := include "herald.settings" . | fromYaml }}
 {{- if and (hasKey $durations $name) (regexMatch "^[0-9.]*[1-9][0-9.]*$" (trim $value)) }}
@@ -73,11 +67,8 @@ Without effect, since {{ $reason }}: {{ join " " . }}
 {{- if and (.Values.frrk8s | default dict).enabled (not $speaker.frr.enabled) }}
 {{- fail "frrk8s.enabled is true, but Herald does not use frr-k8s: set speaker.frr.enabled=true for BGP, or frrk8s.enabled=false for layer 2 only" }}
 {{- end }}
-{{- /* MetalLB's chart needs no value for BGP, so its values would silently end all sessions. */}}
-{{- if and .Release.IsUpgrade (not $speaker.frr.enabled) (.Capabilities.APIVersions.Has "metallb.io/v1beta2") }}
-{{- if and (not (lookup "apps/v1" "DaemonSet" .Release.Namespace "speaker")) (lookup "metallb.io/v1beta2" "BGPPeer" .Release.Namespace "").items }}
-{{- fail "there are BGPPeers, but Herald announces over BGP only with FRR: set speaker.frr.enabled=true, or delete the BGPPeers" }}
-{{- end }}
+{{- if include "herald.replacesMetalLb" . }}
+{{- include "herald.migrationRefusals" . }}
 {{- end }}
 {{- if .Values.configInline }}
 {{- fail "configInline is not supported: create IPAddressPools instead, or put its content into the ConfigMap \"config\" under the key \"config\"" }}

@@ -7,7 +7,9 @@ chart, such as speaker.logLevel.
 {{- range $name, $value := .Values.settings }}
 {{- $_ := set $settings $name (kindIs "string" $value | ternary $value (toJson $value)) }}
 {{- end }}
+{{- $seconds := int .Values.speaker.gratuitousARPInterval }}
 {{- $named := dict
+  "speaker.gratuitousARPInterval" (list "HERALD_ANNOUNCING_REFRESH_INTERVAL" (gt $seconds 0 | ternary (print $seconds "s") ""))
   "loadBalancerClass" (list "HERALD_SERVICES_LOAD_BALANCER_CLASS" .Values.loadBalancerClass)
   "speaker.logLevel" (list "HERALD_LOG_LEVEL" .Values.speaker.logLevel)
   "speaker.ignoreExcludeLB" (list "HERALD_SERVICES_IGNORE_EXCLUDE_LABEL" .Values.speaker.ignoreExcludeLB)

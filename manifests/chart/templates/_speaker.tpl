@@ -37,6 +37,9 @@ Applies the values to the DaemonSet in place. The argument is a dict of .object 
 {{- $_ := set $pod $field . }}
 {{- end }}
 {{- end }}
+{{- if not (kindIs "invalid" $values.revisionHistoryLimit) }}
+{{- $_ := set .object.spec "revisionHistoryLimit" (int $values.revisionHistoryLimit) }}
+{{- end }}
 {{- $strategy := mustMergeOverwrite .object.spec.updateStrategy ($values.updateStrategy | default dict) }}
 {{- if eq $strategy.type "OnDelete" }}
 {{- $_ := unset $strategy "rollingUpdate" }}

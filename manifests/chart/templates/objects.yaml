@@ -58,6 +58,10 @@
 {{- with get $daemonSets "herald-frr" }}
 {{- include "herald.frr" (dict "object" . "speakers" $daemonSets.speaker "Values" $.Values) }}
 {{- end }}
+{{- /* A user who does not create the roles may not be allowed to create those of the hook either. */}}
+{{- if and .Values.rbac.create (include "herald.replacesMetalLb" .) }}
+{{- include "herald.preflight" (dict "chart" . "daemonSets" $daemonSets) }}
+{{- end }}
 {{- range $object := $parsed }}
 {{- if eq $object.kind "ServiceAccount" }}
 {{- $_ := set $object.metadata "name" ($speaker.serviceAccount.name | default $object.metadata.name) }}

@@ -180,6 +180,8 @@ public final class AllocatorCore {
       onApiReachable(changed);
     } else if (message instanceof AddressBookKeeper.Read read) {
       onAddressBookRead(read);
+    } else if (message instanceof MetalLbOwners.Read read) {
+      passes.onMetalLbOwners(read);
     } else if (message instanceof PlanReceived received) {
       onPlanReceived(received);
     } else if (message instanceof SpeakersChanged changed) {

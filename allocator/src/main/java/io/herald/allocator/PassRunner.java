@@ -1,6 +1,7 @@
 package io.herald.allocator;
 
 import io.herald.actors.inbox.Inbox;
+import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.explain.LastDecision;
@@ -14,6 +15,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
 import io.herald.placement.incremental.PassCheck;
 import io.herald.placement.owners.MetalLbElection;
 import io.herald.placement.plan.PlacementStart;
@@ -21,6 +23,7 @@ import io.herald.placement.plan.Planner;
 import io.herald.placement.routes.RoutingResult;
 import io.herald.placement.spread.SpreadInput;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -48,6 +51,7 @@ final class PassRunner {
   private final AllocatorReporter reporter;
   private final LastDecision lastDecision;
   private final StatusPublisher status;
+  private final MetalLbOwners metalLb;
   private final Inbox<?> clock;
   private final AllocatorEnvironment environment;
   private final PlacementStart placementStart = new PlacementStart();
@@ -60,7 +64,7 @@ final class PassRunner {
   PassRunner(
       AllocatorParts parts,
       StatusPublisher status,
-      Inbox<?> clock,
+      Inbox<AllocatorCommand> clock,
       AllocatorEnvironment environment) {
     settings = parts.settings();
     api = parts.api();
@@ -77,6 +81,7 @@ final class PassRunner {
     lastDecision = parts.lastDecision();
     this.status = status;
     this.clock = clock;
+    metalLb = new MetalLbOwners(api, clock);
     this.environment = environment;
   }
 
@@ -140,7 +145,8 @@ final class PassRunner {
         ServiceReconciler.Allocated addresses = reconciler.allocateAddresses(pass);
         RoutingResult routes = reconciler.routeOverBgp(pass, addresses);
         Optional<ServiceReconciler.Placed> owners =
-            reconciler.chooseOwners(pass, addresses, routes);
+            reconciler.chooseOwners(
+                pass, addresses, routes, metalLb.claims(neverAnnounced(snapshot)));
         owners.ifPresent(placed -> scheduleOwnersWithoutSpeaker(pass, placed));
         reconciler.writeConditions(pass, addresses, owners);
         outcome = reconciler.summarize(pass, addresses, routes, owners);
@@ -225,6 +231,9 @@ final class PassRunner {
    * starts the timer that ends the wait for them.
    */
   private boolean tryStartPlacing(ClusterSnapshot snapshot) {
+    if (metalLb.arePending(neverAnnounced(snapshot))) {
+      return false;
+    }
     int speakers = inputs.speakers().size();
     boolean complete =
         inputs.haveAllReported()
@@ -241,14 +250,29 @@ final class PassRunner {
    * has yet to report.
    */
   private boolean isMigrating(ClusterSnapshot snapshot) {
-    return planner.orElseThrow().hasNoPlanYet()
-        && snapshot.services().values().stream()
-            .filter(service -> settings.manages(service) && service.conditions().isEmpty())
-            .anyMatch(MetalLbElection::appliesTo)
+    return hasNoPlanYet()
+        && metalLb.isMigration()
         && ports.expectedSpeakers().get().stream()
             .filter(node -> !inputs.speakers().containsKey(node))
             .map(snapshot.nodes()::get)
             .anyMatch(node -> node != null && !node.readyUnknown());
+  }
+
+  /**
+   * Returns the Services with an address that no plan has had yet, or none once there is a plan.
+   */
+  private List<Service> neverAnnounced(ClusterSnapshot snapshot) {
+    return hasNoPlanYet()
+        ? snapshot.services().values().stream()
+            .filter(settings::manages)
+            .filter(MetalLbElection::appliesTo)
+            .toList()
+        : List.of();
+  }
+
+  void onMetalLbOwners(MetalLbOwners.Read read) {
+    metalLb.onRead(read);
+    schedule.request();
   }
 
   /** Tells the DHCP pools which Services need a lease, and which addresses are still in use. */

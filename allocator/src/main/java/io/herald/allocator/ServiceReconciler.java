@@ -21,6 +21,7 @@ import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.Configuration;
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -277,8 +278,11 @@ final class ServiceReconciler {
   /**
    * Chooses the owner and the standbys of each address, and publishes the plan if it has changed.
    * Returns empty while a newly started allocator still waits for the speakers' reports.
+   *
+   * @param inherited the announcements of MetalLB that the first plan continues
    */
-  Optional<Placed> chooseOwners(Pass pass, Allocated addresses, RoutingResult routing) {
+  Optional<Placed> chooseOwners(
+      Pass pass, Allocated addresses, RoutingResult routing, Set<Claim> inherited) {
     if (!pass.mayPlace()) {
       return Optional.empty();
     }
@@ -287,13 +291,15 @@ final class ServiceReconciler {
       reportedClaims.retainServices(snapshot.services().keySet());
     }
     Planner planner = pass.planner();
+    Set<Claim> claims = new HashSet<>(inherited);
+    claims.addAll(reportedClaims.newerThan(planner.plan()));
     Planner.Planned planned =
         planner.place(
             new PlannerInput(
                 snapshot,
                 addresses.toAnnounce(),
                 pass.speakers(),
-                reportedClaims.newerThan(planner.plan()),
+                claims,
                 adopted,
                 routing.addresses(),
                 pass.term(),

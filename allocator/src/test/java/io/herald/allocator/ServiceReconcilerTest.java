@@ -134,7 +134,7 @@ class ServiceReconcilerTest {
             Duration.ofSeconds(second).toNanos(),
             Instant.ofEpochSecond(second));
     ServiceReconciler.Allocated addresses = reconciler.allocateAddresses(pass);
-    reconciler.chooseOwners(pass, addresses, reconciler.routeOverBgp(pass, addresses));
+    reconciler.chooseOwners(pass, addresses, reconciler.routeOverBgp(pass, addresses), Set.of());
     return planner
         .plan()
         .assignment(IpAddress.parse(VIP))

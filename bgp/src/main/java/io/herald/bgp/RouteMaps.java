@@ -8,6 +8,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.routing.Route;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,8 +30,9 @@ import java.util.TreeSet;
  * and sets the attributes. Changing a route therefore usually takes one line and has immediate
  * effect, whereas FRR waits for seconds after a change to a route map or a prefix list.
  *
- * <p>LOCAL_PREF is set only for iBGP neighbors. If a prefix has several routes for one peer, it
- * gets the communities of all of them, and the highest LOCAL_PREF.
+ * <p>LOCAL_PREF is set only for iBGP neighbors, and the AS path is lengthened only for eBGP
+ * neighbors. If a prefix has several routes for one peer, it gets the communities of all of them,
+ * and the highest LOCAL_PREF.
  */
 final class RouteMaps {
 
@@ -57,18 +59,26 @@ final class RouteMaps {
           .thenComparing(community -> community.parts().get(community.parts().size() - 1));
 
   /** The attributes of one prefix for one peer. */
-  private record Attributes(long localPref, SortedSet<BgpCommunity> communities) {
+  private record Attributes(
+      long localPref, SortedSet<BgpCommunity> communities, List<Long> prepended) {
 
     Attributes merge(Attributes other) {
       SortedSet<BgpCommunity> all = new TreeSet<>(communities);
       all.addAll(other.communities);
-      return new Attributes(Math.max(localPref, other.localPref), all);
+      return new Attributes(
+          Math.max(localPref, other.localPref),
+          all,
+          prepended.size() >= other.prepended.size() ? prepended : other.prepended);
     }
 
     List<String> lines() {
       List<String> lines = new ArrayList<>();
       if (localPref > 0) {
         lines.add("set local-preference " + localPref);
+      }
+      if (!prepended.isEmpty()) {
+        lines.add(
+            "set as-path prepend " + prepended.stream().map(String::valueOf).collect(joining(" ")));
       }
       add(lines, "set community", false);
       add(lines, "set large-community", true);
@@ -104,6 +114,9 @@ final class RouteMaps {
                       + entry.getValue().localPref()
                       + ", communities="
                       + entry.getValue().communities()
+                      + (entry.getValue().prepended().isEmpty()
+                          ? ""
+                          : ", prepended=" + entry.getValue().prepended())
                       + "]")
           .collect(joining(", ", "{", "}"));
     }
@@ -161,7 +174,12 @@ final class RouteMaps {
   private static Attributes attributes(Route route, BgpPeer peer) {
     SortedSet<BgpCommunity> communities = new TreeSet<>(BY_VALUE);
     communities.addAll(route.communities());
-    return new Attributes(PeerRendering.isInternal(peer) ? route.localPref() : 0, communities);
+    return PeerRendering.isInternal(peer)
+        ? new Attributes(route.localPref(), communities, List.of())
+        : new Attributes(
+            0,
+            communities,
+            Collections.nCopies(route.asPathPrepend(), peer.localAsn().orElse(peer.myAsn())));
   }
 
   /**

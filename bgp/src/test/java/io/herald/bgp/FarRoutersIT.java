@@ -112,7 +112,7 @@ class FarRoutersIT {
   }
 
   private static Route route(String prefix) {
-    return new Route(Cidr.parse(prefix), 0, Set.of(), Set.of("reflector", "reflector6"));
+    return new Route(Cidr.parse(prefix), 0, Set.of(), Set.of("reflector", "reflector6"), 0);
   }
 
   private static void awaitRoute(RealFrr router, String family, String prefix, String nextHop) {

@@ -228,7 +228,8 @@ class FrrRouterIT {
             : Set.of(communities.split(" ")).stream()
                 .map(text -> BgpCommunity.tryParse(text).orElseThrow())
                 .collect(Collectors.toSet()),
-        peers);
+        peers,
+        0);
   }
 
   private static void awaitRoute(String prefix, String protocol, boolean there) {
@@ -325,6 +326,35 @@ class FrrRouterIT {
     assertThat(bird.route("192.0.2.1/32", "watched")).isEmpty();
     assertThat(bird.route("2001:db8::1/128", "external")).isEmpty();
     await().until(() -> recorder.sessionsByPeer().get("dual").announcedPrefixes() == 3);
+  }
+
+  @Test
+  void asPathPrepend_repeatsTheAsNumberThatAnExternalRouterSees() {
+    // The router expects the AS number 64512, so this peer has it as its localASN.
+    var renumbered =
+        List.of(
+            Peers.at("external", "10.7.0.2")
+                .with(peer -> peer.myAsn = 64600)
+                .with(peer -> peer.localAsn = Optional.of(64512L))
+                .peer());
+    var route =
+        new Route(Cidr.parse("192.0.2.7/32"), 0, Set.of(), Set.of("external", "internal"), 2);
+
+    router.apply(routing(List.of(route)));
+    awaitRoute("192.0.2.7/32", "external", true);
+    awaitRoute("192.0.2.7/32", "internal", true);
+    assertThat(bird.route("192.0.2.7/32", "external"))
+        .containsPattern("(?m)as_path: 64512 64512 64512$");
+    assertThat(bird.route("192.0.2.7/32", "internal")).containsPattern("(?m)as_path: *$");
+
+    var longer = new Route(route.prefix(), 0, Set.of(), Set.of("external"), 3);
+    router.apply(new NodeRouting(renumbered, List.of(), List.of(longer), ""));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(bird.route("192.0.2.7/32", "external"))
+                    .containsPattern("(?m)as_path: 64512 64512 64512 64512$"));
+    assertThat(recorder.problem()).isEmpty();
   }
 
   @Test

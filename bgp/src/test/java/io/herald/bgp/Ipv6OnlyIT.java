@@ -67,7 +67,7 @@ class Ipv6OnlyIT {
                         .with(peer -> peer.keepaliveTime = Optional.of(HOLD.dividedBy(3)))
                         .peer()),
                 List.of(),
-                List.of(new Route(Cidr.parse(PREFIX), 0, Set.of(), Set.of("six"))),
+                List.of(new Route(Cidr.parse(PREFIX), 0, Set.of(), Set.of("six"), 0)),
                 ""));
         await()
             .atMost(Duration.ofSeconds(20))

@@ -182,7 +182,7 @@ class LeavingIT {
     return new NodeRouting(
         peers,
         List.of(),
-        List.of(new Route(Cidr.parse(PREFIX), 0, Set.of(), Set.of("tor", "other"))),
+        List.of(new Route(Cidr.parse(PREFIX), 0, Set.of(), Set.of("tor", "other"), 0)),
         "");
   }
 

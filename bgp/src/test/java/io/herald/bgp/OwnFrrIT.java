@@ -71,7 +71,7 @@ class OwnFrrIT {
                   .peer(),
               Peers.at("other", "10.7.0.9").peer()),
           List.of(),
-          List.of(new Route(Cidr.parse(HERALDS), 0, Set.of(), Set.of("tor", "other"))),
+          List.of(new Route(Cidr.parse(HERALDS), 0, Set.of(), Set.of("tor", "other"), 0)),
           "");
 
   @TempDir Path folder;

@@ -163,6 +163,7 @@ final class RoutingCases {
         Arrays.stream(communities.split(" "))
             .flatMap(text -> BgpCommunity.tryParse(text).stream())
             .collect(Collectors.toSet()),
-        Set.of(peers.split(" ")));
+        Set.of(peers.split(" ")),
+        0);
   }
 }

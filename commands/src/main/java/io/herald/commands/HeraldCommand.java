@@ -13,6 +13,8 @@ import io.herald.commands.doctor.DoctorCommand;
 import io.herald.commands.explain.ExplainCommand;
 import io.herald.commands.install.InstallCommand;
 import io.herald.commands.install.UninstallCommand;
+import io.herald.commands.migration.PortTestCommand;
+import io.herald.commands.migration.PreflightCommand;
 import io.herald.commands.move.DrainCommand;
 import io.herald.commands.move.MoveCommand;
 import io.herald.commands.move.RebalanceCommand;
@@ -79,6 +81,8 @@ public final class HeraldCommand implements Callable<Integer> {
         .addSubcommand(new ConvertCommand())
         .addSubcommand(new CheckCommand())
         .addSubcommand(new PlanCommand())
+        .addSubcommand(new PreflightCommand())
+        .addSubcommand(new PortTestCommand())
         .addSubcommand(new CompleteCommand())
         .setCommandName(System.getProperty(NAME, "herald"))
         .setCaseInsensitiveEnumValuesAllowed(true)

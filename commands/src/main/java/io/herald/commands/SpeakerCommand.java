@@ -99,6 +99,13 @@ final class SpeakerCommand implements Callable<Integer> {
       description = "Name of the ConfigMap in MetalLB's old format (herald.services.config-map).")
   private @Nullable String configMap;
 
+  @Option(
+      names = "--gratuitous-arp-interval",
+      paramLabel = "SECONDS",
+      description =
+          "How often to repeat announcements; 0 keeps the default (herald.announcing.refresh-interval).")
+  private int refreshSeconds;
+
   @Mixin private MetalLbOptions metalLb = new MetalLbOptions();
 
   @Spec private CommandSpec spec;
@@ -144,6 +151,8 @@ final class SpeakerCommand implements Callable<Integer> {
     flags.put("herald.services.load-balancer-class", loadBalancerClass);
     flags.put("herald.services.ignore-exclude-label", ignoreExcludeLabel);
     flags.put("herald.services.config-map", configMap);
+    flags.put(
+        "herald.announcing.refresh-interval", refreshSeconds > 0 ? refreshSeconds + "s" : null);
     var given = new HashMap<String, String>();
     flags.forEach(
         (key, value) -> {

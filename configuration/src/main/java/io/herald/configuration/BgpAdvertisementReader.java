@@ -16,6 +16,8 @@ final class BgpAdvertisementReader {
 
   private static final int MAX_COMMUNITIES = 63;
 
+  private static final int MAX_PREPENDS = 10;
+
   private BgpAdvertisementReader() {}
 
   static BgpAdvertisement advertisement(
@@ -39,7 +41,8 @@ final class BgpAdvertisementReader {
         SelectorReader.distinct(spec, "ipAddressPoolSelectors"),
         SelectorReader.distinct(spec, "nodeSelectors"),
         new HashSet<>(spec.distinctTexts("peers")),
-        serviceSelectors);
+        serviceSelectors,
+        spec.number("asPathPrepend", 1, MAX_PREPENDS).orElse(0L).intValue());
   }
 
   private static Set<BgpCommunity> communities(

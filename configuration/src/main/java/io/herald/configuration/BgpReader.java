@@ -200,7 +200,8 @@ final class BgpReader {
         List.of(),
         List.of(),
         Set.of(),
-        List.of());
+        List.of(),
+        0);
   }
 
   private static BgpAdvertisement advertisement(

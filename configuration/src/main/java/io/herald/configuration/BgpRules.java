@@ -61,7 +61,7 @@ final class BgpRules {
       List<BgpAdvertisement> ads =
           configuration.bgp().advertisements().stream().filter(ad -> ad.covers(pool)).toList();
       checkAggregation(ads, pool);
-      checkLocalPref(ads, pool, configuration.pools());
+      checkConflicts(ads, pool, configuration.pools());
       checkEcho(ads, pool, configuration);
     }
     return problems.stream().distinct().limit(Problems.MAX_PROBLEMS).toList();
@@ -160,12 +160,11 @@ final class BgpRules {
     }
   }
 
-  private void checkLocalPref(
+  private void checkConflicts(
       List<BgpAdvertisement> ads, AddressPool pool, List<AddressPool> pools) {
     List<BgpAdvertisement> plain =
         ads.stream().filter(ad -> ad.serviceSelectors().isEmpty()).toList();
-    boolean allTheSame =
-        plain.stream().mapToLong(BgpAdvertisement::localPref).distinct().limit(2).count() < 2;
+    boolean allTheSame = plain.stream().allMatch(ad -> ad.differenceFrom(plain.get(0)).isEmpty());
     for (int i = 1;
         !allTheSame && i < plain.size() && problems.size() < Problems.MAX_PROBLEMS;
         i++) {
@@ -188,19 +187,21 @@ final class BgpRules {
         ad.poolSelectors(),
         ad.nodeSelectors(),
         ad.peers(),
-        ad.serviceSelectors());
+        ad.serviceSelectors(),
+        ad.asPathPrepend());
   }
 
   private void reportConflict(
       BgpAdvertisement ad, BgpAdvertisement other, List<AddressPool> pools) {
+    BgpAdvertisement.Difference difference = ad.differenceFrom(other).orElseThrow();
     add(
         "BGPAdvertisement",
         ad.name(),
-        "spec.localPref",
+        "spec." + difference.field(),
         "%d conflicts with %d of %s: both announce the same prefixes to the same peers"
             .formatted(
-                ad.localPref(),
-                other.localPref(),
+                difference.own(),
+                difference.other(),
                 references.ref("BGPAdvertisement", other.name())),
         "make them equal, or give the two different aggregation lengths, peers or nodeSelectors",
         Stream.concat(
@@ -212,7 +213,7 @@ final class BgpRules {
   }
 
   private boolean conflict(BgpAdvertisement a, BgpAdvertisement b, AddressPool pool) {
-    return a.localPref() != b.localPref()
+    return a.differenceFrom(b).isPresent()
         && announceTheSame(a, b, pool)
         && a.sharesPeerWith(b)
         && shareNode(a.nodeSelectors(), b.nodeSelectors());

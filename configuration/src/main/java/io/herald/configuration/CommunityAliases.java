@@ -42,9 +42,7 @@ final class CommunityAliases {
       if (value.isEmpty() || !value.get().equals(values.get(alias))) {
         invalidOrAmbiguous.add(alias);
       }
-      if (strict) {
-        fields.rejectUnknown();
-      }
+      fields.reportUnknown(strict);
     }
   }
 

@@ -24,6 +24,11 @@ public final class ConfigurationReader {
     return problem.missingKind().equals("IPAddressPool");
   }
 
+  /** Returns whether the problem is a field of a stored object that Herald does not know. */
+  public static boolean isUnknownField(ConfigurationProblem problem) {
+    return problem.message().equals(Fields.UNKNOWN_FIELD);
+  }
+
   /**
    * Returns whether the problem is a reference to a BFDProfile or Community that does not exist.
    */

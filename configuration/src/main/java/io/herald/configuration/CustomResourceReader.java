@@ -166,9 +166,7 @@ public final class CustomResourceReader {
           () -> {
             Fields fields = Fields.ofResource(source.spec(), "spec", found);
             parsed.add(reader.apply(source, fields));
-            if (source.asWritten()) {
-              fields.rejectUnknown();
-            }
+            fields.reportUnknown(source.asWritten());
           });
       problems.addAll(found.found());
     }

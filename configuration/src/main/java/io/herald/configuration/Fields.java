@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Fields {
 
+  static final String UNKNOWN_FIELD =
+      "is unknown to Herald, which ignores it and whose CRD drops it";
+
   private final String path;
   private final int line;
   private final Map<String, Value> entries;
@@ -295,6 +298,22 @@ final class Fields {
         .ifPresent(
             map -> map.entries.keySet().forEach(key -> texts.put(key, map.text(key).orElse(""))));
     return texts;
+  }
+
+  /**
+   * Reports the keys of a custom resource that no caller has asked for. They are errors in a file,
+   * as with kubectl. A stored object only gets warnings, because a newer MetalLB's CRD has accepted
+   * them.
+   */
+  void reportUnknown(boolean asWritten) {
+    if (asWritten) {
+      rejectUnknown();
+      return;
+    }
+    entries.keySet().stream()
+        .filter(key -> !known.contains(key))
+        .forEach(
+            key -> warning(key, UNKNOWN_FIELD, "remove it, or keep MetalLB if you rely on it"));
   }
 
   /**

@@ -37,9 +37,7 @@ final class L2AdvertisementReader {
       }
       weight.ifPresent(
           w -> preference.ifPresent(p -> preferred.add(new PreferredNode(w.intValue(), p))));
-      if (strict) {
-        fields.rejectUnknown();
-      }
+      fields.reportUnknown(strict);
     }
     return preferred;
   }

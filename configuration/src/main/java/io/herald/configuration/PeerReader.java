@@ -152,8 +152,6 @@ final class PeerReader {
           "the Secret is in namespace \"" + Value.shorten(namespace.get()) + "\"",
           "put it in namespace " + own);
     }
-    if (source.asWritten()) {
-      reference.rejectUnknown();
-    }
+    reference.reportUnknown(source.asWritten());
   }
 }

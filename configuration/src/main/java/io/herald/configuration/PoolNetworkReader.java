@@ -39,10 +39,8 @@ final class PoolNetworkReader {
             dhcp.map(PoolNetworkReader::dhcp),
             prefix.map(PoolNetworkReader::prefix),
             source.network());
-    if (source.asWritten()) {
-      dhcp.ifPresent(Fields::rejectUnknown);
-      prefix.ifPresent(Fields::rejectUnknown);
-    }
+    dhcp.ifPresent(fields -> fields.reportUnknown(source.asWritten()));
+    prefix.ifPresent(fields -> fields.reportUnknown(source.asWritten()));
     return network.isUsed() ? network : PoolNetwork.NONE;
   }
 

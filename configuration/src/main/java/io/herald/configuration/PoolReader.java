@@ -57,9 +57,7 @@ final class PoolReader {
     Set<String> namespaces = new HashSet<>(fields.distinctTexts("namespaces"));
     List<LabelSelector> namespaceSelectors = SelectorReader.distinct(fields, "namespaceSelectors");
     List<LabelSelector> serviceSelectors = SelectorReader.distinct(fields, "serviceSelectors");
-    if (strict) {
-      fields.rejectUnknown();
-    }
+    fields.reportUnknown(strict);
     boolean forEveryService =
         namespaces.isEmpty() && namespaceSelectors.isEmpty() && serviceSelectors.isEmpty();
     return new ServiceAllocation(

@@ -202,7 +202,8 @@ final class SalvagedConfiguration {
                 List.of(),
                 ad.nodeSelectors(),
                 ad.peers(),
-                ad.serviceSelectors()));
+                ad.serviceSelectors(),
+                ad.asPathPrepend()));
   }
 
   private static Set<String> names(

@@ -367,6 +367,29 @@ class BgpResourcesTest {
   }
 
   @Test
+  void differentAsPathPrepends_conflict() {
+    with("BGPAdvertisement/first", "{'asPathPrepend':2}");
+    assertThat(valid().advertisements()).anyMatch(ad -> ad.asPathPrepend() == 2);
+
+    with("BGPAdvertisement/second", "{'asPathPrepend':3}");
+    assertThat(read().errors())
+        .singleElement()
+        .asString()
+        .contains("spec.asPathPrepend", "3 conflicts with 2");
+  }
+
+  @Test
+  void unknownFieldOfAStoredObject_isAWarning() {
+    with("BGPAdvertisement/first", "{'med':5}");
+    assertThat(valid().advertisements()).hasSize(1);
+    assertThat(read().problems())
+        .filteredOn(ConfigurationReader::isUnknownField)
+        .singleElement()
+        .asString()
+        .contains("spec.med");
+  }
+
+  @Test
   void identicalAdvertisements_areAWarning() {
     with("BGPAdvertisement/first", "{'localPref':1}");
     with("BGPAdvertisement/second", "{'localPref':1}");

@@ -8,6 +8,7 @@ import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.lease.KubernetesLease;
 import io.herald.kubernetes.secrets.ExtrasReader;
 import io.herald.kubernetes.secrets.PasswordReader;
+import io.herald.kubernetes.watch.AnnouncementEvents;
 import io.herald.kubernetes.watch.ClusterWatch;
 import io.herald.kubernetes.writers.AddressBookStore;
 import io.herald.kubernetes.writers.ConfigurationStateWriter;
@@ -30,10 +31,12 @@ import io.herald.model.meta.ObjectRef;
 import io.herald.model.problem.Fix;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
+import io.herald.model.snapshot.ServiceKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -238,6 +241,11 @@ public final class KubernetesConnection implements KubernetesApi {
   @Override
   public CompletionStage<PasswordAnswer> readPassword(String secret) {
     return passwords.read(secret);
+  }
+
+  @Override
+  public CompletionStage<Map<ServiceKey, String>> readLastAnnouncers(Set<ServiceKey> services) {
+    return AnnouncementEvents.read(connection, services);
   }
 
   @Override

@@ -47,6 +47,7 @@ final class RoutingMapping {
         io.herald.actors.serialization.proto.Offer.newBuilder()
             .setPrefixLength(offer.prefixLength())
             .setLocalPref((int) offer.localPref())
+            .setAsPathPrepend(offer.asPathPrepend())
             .addAllCommunities(offer.communities().stream().map(String::valueOf).sorted().toList())
             .addAllPeers(new TreeSet<>(offer.peers()));
     offer
@@ -81,7 +82,8 @@ final class RoutingMapping {
         new HashSet<>(offer.getPeersList()),
         offer.getNodesList().stream()
             .map(nodes::get)
-            .collect(Collectors.toCollection(TreeSet::new)));
+            .collect(Collectors.toCollection(TreeSet::new)),
+        offer.getAsPathPrepend());
   }
 
   static io.herald.actors.serialization.proto.RouterReport toProto(RouterReport report) {

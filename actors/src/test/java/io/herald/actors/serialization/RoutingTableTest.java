@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class RoutingTableTest {
 
   private static List<RoutedAddress> addresses(int number) {
-    Offer offer = new Offer(32, 0, Set.of(), Set.of(), new TreeSet<>(Set.of("n1", "n2", "n3")));
+    Offer offer = new Offer(32, 0, Set.of(), Set.of(), new TreeSet<>(Set.of("n1", "n2", "n3")), 0);
     List<RoutedAddress> addresses = new ArrayList<>();
     IpAddress address = IpAddress.parse("10.100.0.1");
     for (int i = 0; i < number; i++, address = address.next()) {

@@ -105,37 +105,28 @@ public final class ReportedClaims {
             .filter(planned -> !planned.isOwnedBy(claim.node()))
             .isPresent()) {
       takeovers.put(Map.entry(service.ref(), claim.node()), claim);
-    } else {
-      publish.accept(assignedEvent(service.ref(), claim, ""));
     }
+    // The text is exactly MetalLB's, because other controllers match all of it.
+    String message = "announcing from node \"" + claim.node() + "\" with protocol \"layer2\"";
+    publish.accept(event(service.ref(), EventReason.NODE_ASSIGNED, message, claim));
   }
 
   /**
-   * Publishes the event {@code nodeAssigned} for the takeovers since the last pass, each with the
+   * Publishes the event {@code FailedOver} for the takeovers since the last pass, each with the
    * cause that this pass has found.
    */
   public void reportTakeovers(Map<IpAddress, Move> lastMoves) {
     takeovers.forEach(
         (key, claim) ->
-            publish.accept(
-                assignedEvent(
-                    key.getKey(),
-                    claim,
-                    Optional.ofNullable(lastMoves.get(claim.address()))
-                        .filter(move -> move.to().equals(claim.node()))
-                        .map(move -> ": " + move.reason())
-                        .orElse(""))));
+            Optional.ofNullable(lastMoves.get(claim.address()))
+                .filter(move -> move.to().equals(claim.node()))
+                .map(move -> event(key.getKey(), EventReason.FAILED_OVER, move.reason(), claim))
+                .ifPresent(publish));
     takeovers.clear();
   }
 
-  private static Event assignedEvent(ObjectRef service, Claim claim, String cause) {
-    return new Event(
-        service,
-        Event.Type.NORMAL,
-        EventReason.NODE_ASSIGNED,
-        "announcing from node \"" + claim.node() + "\" with protocol \"layer2\"" + cause,
-        Event.SPEAKER,
-        claim.node());
+  private static Event event(ObjectRef service, EventReason reason, String message, Claim claim) {
+    return new Event(service, Event.Type.NORMAL, reason, message, Event.SPEAKER, claim.node());
   }
 
   public void onConflict(Conflict conflict, Plan plan, ClusterSnapshot snapshot) {

@@ -4,6 +4,7 @@ import static io.herald.model.testing.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.api.Event;
+import io.herald.model.api.Move;
 import io.herald.model.config.PendingConfiguration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
@@ -15,6 +16,7 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.testing.ServiceBuilder;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +95,19 @@ class ReportedClaimsTest {
     announced(V4, "a", 1);
 
     assertThat(nodes()).containsExactly("a", "a");
+  }
+
+  @Test
+  void takeover_hasMetalLbsText_andItsCauseInAnEventOfItsOwn() {
+    announcements.onAnnounced(new Claim(V4, "b", 2, true), plan(1), snapshot(web));
+    announcements.reportTakeovers(
+        Map.of(V4, new Move("a", "b", Instant.EPOCH, "b took over from a")));
+
+    assertThat(events)
+        .map(event -> event.reason() + ": " + event.message())
+        .containsExactly(
+            "nodeAssigned: announcing from node \"b\" with protocol \"layer2\"",
+            "FailedOver: b took over from a");
   }
 
   @Test

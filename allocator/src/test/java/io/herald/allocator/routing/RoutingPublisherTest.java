@@ -49,7 +49,8 @@ class RoutingPublisherTest {
             4_000_000_000L,
             Set.of(BgpCommunity.tryParse("large:4000000000:1:2").orElseThrow()),
             Set.of("tor"),
-            new TreeSet<>(NODES));
+            new TreeSet<>(NODES),
+            0);
     for (int i = 0; i < addresses; i++, address = address.next()) {
       String name = Long.toString(random.nextLong() >>> 1, 36);
       routed.add(new RoutedAddress(address, new ServiceKey("default", name), List.of(offer)));

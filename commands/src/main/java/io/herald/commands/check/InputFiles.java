@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * Reads Kubernetes objects from the files that the user names with {@code -f} or {@code --cluster}.
  */
-final class InputFiles {
+public final class InputFiles {
 
   /** The key under which the values of MetalLB's Helm charts before 0.13 hold the configuration. */
   private static final String IN_VALUES = "configInline";
@@ -39,7 +39,7 @@ final class InputFiles {
    * @param configMap the ConfigMap name to use for a file that has only the configuration text
    * @param notes receives the assumptions made about a file
    */
-  static Documents read(List<String> names, String configMap, Consumer<String> notes)
+  public static Documents read(List<String> names, String configMap, Consumer<String> notes)
       throws IOException {
     List<Document> documents = new ArrayList<>();
     for (String name : names) {

@@ -8,6 +8,7 @@ import io.herald.commands.documents.SnapshotReader;
 import io.herald.commands.preview.Preview;
 import io.herald.commands.preview.ServiceChange;
 import io.herald.commands.preview.SessionChange;
+import io.herald.configuration.ConfigurationReader;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.json.Records;
 import java.io.IOException;
@@ -139,7 +140,11 @@ public final class PlanCommand extends Subcommand {
             .filter(problem -> !known.contains(problem))
             .map(problem -> ConfigurationChecks.row(problem, all))
             .toList();
-    for (ConfigurationProblem problem : InterfacePatterns.of(given)) {
+    List<ConfigurationProblem> notes = new ArrayList<>(InterfacePatterns.of(given));
+    after.snapshot().problems().stream()
+        .filter(ConfigurationReader::isUnknownField)
+        .forEach(notes::add);
+    for (ConfigurationProblem problem : notes) {
       printNote(
           "%s: %s %s; %s"
               .formatted(problem.object(), problem.field(), problem.message(), problem.fix()));

@@ -5,6 +5,7 @@ import io.herald.commands.access.AccessException;
 import io.herald.commands.access.ClusterAccess;
 import io.herald.configuration.ResourceKind;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.kubernetes.watch.AnnouncementEvents;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -62,9 +63,21 @@ public final class LiveCluster {
       live.list("v1", "Namespace", "/api/v1/namespaces", Map.of());
       String slices = "/apis/discovery.k8s.io/v1/endpointslices";
       live.list("discovery.k8s.io/v1", "EndpointSlice", slices, Map.of());
-      live.list("v1", "Event", "/api/v1/events", Map.of("fieldSelector", "reason=nodeAssigned"));
+      live.list("v1", "Event", AnnouncementEvents.PATH, AnnouncementEvents.QUERY);
       return new Listing(Documents.of(live.documents), List.copyOf(live.notes));
     }
+  }
+
+  /** Reads only the configuration in Herald's namespace, and the Nodes that it selects from. */
+  public static Documents readConfiguration(
+      ClusterAccess cluster, String namespace, String configMap) throws AccessException {
+    LiveCluster live = new LiveCluster(cluster, namespace);
+    live.configMap(configMap);
+    for (ResourceKind kind : ResourceKind.values()) {
+      live.resources(kind.version(), kind.kind(), kind.path(namespace));
+    }
+    live.list("v1", "Node", "/api/v1/nodes", Map.of());
+    return Documents.of(live.documents);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.herald.commands.documents;
 
 import com.google.gson.JsonObject;
 import io.herald.configuration.ActiveConfiguration;
+import io.herald.kubernetes.watch.AnnouncementEvents;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.json.Json;
 import io.herald.model.meta.ObjectRef;
@@ -10,8 +11,6 @@ import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Builds from Kubernetes documents the snapshot that the allocator would get from a cluster with
@@ -19,9 +18,6 @@ import java.util.regex.Pattern;
  * object that becomes invalid keeps its previous version. Not thread-safe.
  */
 public final class SnapshotReader {
-
-  private static final Pattern ANNOUNCING =
-      Pattern.compile("announcing from node \"([^\"]+)\" with protocol \"layer2\"");
 
   private final String namespace;
   private final String configMap;
@@ -86,21 +82,12 @@ public final class SnapshotReader {
    * ServiceL2Status, or else from its latest "announcing from node" event.
    */
   private static Map<ServiceKey, String> owners(Documents documents) {
-    Map<ServiceKey, String> owners = new HashMap<>();
+    var events = new AnnouncementEvents();
     Map<ServiceKey, String> fromStatus = new HashMap<>();
-    Map<ServiceKey, String> times = new HashMap<>();
     for (Document document : documents.all()) {
       JsonObject content = document.content();
       if (document.kind().equals("Event")) {
-        JsonObject about = Json.child(content, "involvedObject");
-        Matcher message = ANNOUNCING.matcher(Json.text(content, "message"));
-        String time = Json.text(content, "lastTimestamp");
-        ServiceKey service =
-            new ServiceKey(Json.text(about, "namespace"), Json.text(about, "name"));
-        if (message.lookingAt() && time.compareTo(times.getOrDefault(service, "")) >= 0) {
-          times.put(service, time);
-          owners.put(service, message.group(1));
-        }
+        events.add(content);
       } else if (document.kind().equals("ServiceL2Status")) {
         JsonObject status = Json.child(content, "status");
         fromStatus.put(
@@ -108,6 +95,7 @@ public final class SnapshotReader {
             Json.text(status, "node"));
       }
     }
+    Map<ServiceKey, String> owners = events.nodes();
     owners.putAll(fromStatus);
     return owners;
   }

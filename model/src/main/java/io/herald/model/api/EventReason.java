@@ -22,6 +22,7 @@ public enum EventReason {
   ENDPOINTS_NOT_WITHDRAWN("EndpointsNotWithdrawn"),
   ENDPOINTS_WITHDRAWN("EndpointsWithdrawn"),
   EXCLUDED_NODES_ONLY("excludedNodesOnly"),
+  FAILED_OVER("FailedOver"),
   FOREIGN_ADDRESS_REFUSED("ForeignAddressRefused"),
   INVALID_CONFIGURATION("InvalidConfiguration"),
   IP_ALLOCATED("IPAllocated"),

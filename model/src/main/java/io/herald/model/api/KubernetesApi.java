@@ -1,8 +1,12 @@
 package io.herald.model.api;
 
 import io.herald.model.problem.Problem;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -60,6 +64,14 @@ public interface KubernetesApi extends AutoCloseable {
    * Reads the stored {@link AddressBook} within a few seconds. The result is empty if that fails.
    */
   CompletionStage<Optional<AddressBook>> readAddressBook();
+
+  /**
+   * Reads from the events which node last announced each of these Services on layer 2. A Service is
+   * missing if the events do not show that, or cannot be read.
+   */
+  default CompletionStage<Map<ServiceKey, String>> readLastAnnouncers(Set<ServiceKey> services) {
+    return CompletableFuture.completedFuture(Map.of());
+  }
 
   /** Asynchronously replaces the stored {@link AddressBook}, and retries until that succeeds. */
   void store(AddressBook book);

@@ -4,7 +4,9 @@ import io.herald.model.meta.LabelSelector;
 import io.herald.model.net.IpFamily;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A BGPAdvertisement, which lets nodes announce the addresses of some pools over BGP.
@@ -17,6 +19,7 @@ import java.util.Set;
  * @param peers the names of the peers to announce to; empty for every peer
  * @param serviceSelectors selects the Services whose addresses are announced; empty for every
  *     Service
+ * @param asPathPrepend how many more times external neighbors see the node's AS number in the path
  */
 public record BgpAdvertisement(
     String name,
@@ -28,7 +31,8 @@ public record BgpAdvertisement(
     List<LabelSelector> poolSelectors,
     List<LabelSelector> nodeSelectors,
     Set<String> peers,
-    List<LabelSelector> serviceSelectors) {
+    List<LabelSelector> serviceSelectors,
+    int asPathPrepend) {
 
   public BgpAdvertisement {
     communities = Set.copyOf(communities);
@@ -45,6 +49,17 @@ public record BgpAdvertisement(
 
   public int aggregationLength(IpFamily family) {
     return family == IpFamily.IPV4 ? aggregationLength : aggregationLengthV6;
+  }
+
+  /** A field in which two advertisements disagree, although a route can have only one value. */
+  public record Difference(String field, long own, long other) {}
+
+  public Optional<Difference> differenceFrom(BgpAdvertisement other) {
+    return Stream.of(
+            new Difference("localPref", localPref, other.localPref),
+            new Difference("asPathPrepend", asPathPrepend, other.asPathPrepend))
+        .filter(difference -> difference.own() != difference.other())
+        .findFirst();
   }
 
   /** Returns whether both advertisements go to some peer. One that names no peers goes to all. */

@@ -18,14 +18,14 @@ import java.util.TreeSet;
 /**
  * Merges the BGP routes of one node. BGP allows only one route for each prefix and neighbor. If
  * several advertisements ({@link Offer}) produce the same route, it gets the communities of all of
- * them and the highest LOCAL_PREF. Not thread-safe.
+ * them and the highest LOCAL_PREF and the longest AS path. Not thread-safe.
  */
 final class NodeRoutes {
 
   private static final Comparator<Cidr> BY_PREFIX =
       Comparator.comparing(Cidr::address).thenComparing(Cidr::prefixLength);
 
-  private record Attributes(long localPref, Set<BgpCommunity> communities) {
+  private record Attributes(long localPref, Set<BgpCommunity> communities, int asPathPrepend) {
 
     Attributes with(Attributes other) {
       if (equals(other)) {
@@ -33,7 +33,8 @@ final class NodeRoutes {
       }
       Set<BgpCommunity> all = new HashSet<>(communities);
       all.addAll(other.communities);
-      return new Attributes(Math.max(localPref, other.localPref), all);
+      return new Attributes(
+          Math.max(localPref, other.localPref), all, Math.max(asPathPrepend, other.asPathPrepend));
     }
   }
 
@@ -49,7 +50,8 @@ final class NodeRoutes {
   }
 
   void add(Cidr prefix, Offer offer) {
-    Attributes attributes = new Attributes(offer.localPref(), offer.communities());
+    Attributes attributes =
+        new Attributes(offer.localPref(), offer.communities(), offer.asPathPrepend());
     for (String peer : peers.getOrDefault(prefix.address().family(), Set.of())) {
       if (offer.peers().isEmpty() || offer.peers().contains(peer)) {
         prefixes
@@ -78,7 +80,8 @@ final class NodeRoutes {
                               prefix,
                               entry.getKey().localPref(),
                               entry.getKey().communities(),
-                              entry.getValue())));
+                              entry.getValue(),
+                              entry.getKey().asPathPrepend())));
         });
     return routes;
   }

@@ -15,13 +15,15 @@ import java.util.TreeSet;
  *     route
  * @param localPref the LOCAL_PREF attribute for internal neighbors, or 0 if it is not set
  * @param peers the names of the peers to announce to; empty for all peers of each node
+ * @param asPathPrepend how many more times external neighbors see the node's AS number in the path
  */
 public record Offer(
     int prefixLength,
     long localPref,
     Set<BgpCommunity> communities,
     Set<String> peers,
-    SortedSet<String> nodes) {
+    SortedSet<String> nodes,
+    int asPathPrepend) {
 
   public Offer {
     communities = Set.copyOf(communities);

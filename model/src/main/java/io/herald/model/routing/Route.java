@@ -10,8 +10,14 @@ import java.util.Set;
  * @param prefix the destination network, whose host bits are zero
  * @param localPref the LOCAL_PREF attribute for internal neighbors, or 0 if it is not set
  * @param peers the names of the peers to announce to; never empty
+ * @param asPathPrepend how many more times external neighbors see the node's AS number in the path
  */
-public record Route(Cidr prefix, long localPref, Set<BgpCommunity> communities, Set<String> peers) {
+public record Route(
+    Cidr prefix,
+    long localPref,
+    Set<BgpCommunity> communities,
+    Set<String> peers,
+    int asPathPrepend) {
 
   public Route {
     communities = Set.copyOf(communities);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Finds the node from which MetalLB announced a Service, so that a migration moves no address.
  * MetalLB's ServiceL2Statuses cannot tell: they belong to its speakers' pods, so Kubernetes deletes
  * them before Herald starts. But its election depends only on the nodes' names and the Service's
- * first address, so Herald repeats it.
+ * first address, so Herald repeats it where no event names the node.
  */
 public final class MetalLbElection {
 

@@ -118,7 +118,7 @@ public record Unannounced(Cause cause, String message, String fix) {
     CONFLICTING_ADVERTISEMENTS(
         "ConflictingAdvertisements",
         "",
-        "make spec.localPref equal, or give them different aggregation lengths, peers or"
+        "make spec.localPref and spec.asPathPrepend equal, or give them different aggregation lengths, peers or"
             + " serviceSelectors"),
     NO_PEER("NoPeer", "", "create a BGPPeer whose spec.nodeSelectors match these nodes"),
     NO_ROUTER("NoRouter", "", ADD_ROUTER.toString()),

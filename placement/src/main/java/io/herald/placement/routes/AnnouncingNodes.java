@@ -373,7 +373,8 @@ final class AnnouncingNodes {
                 ad.localPref(),
                 ad.communities(),
                 ad.peers(),
-                selected));
+                selected,
+                ad.asPathPrepend()));
       }
     }
     return List.copyOf(offers);

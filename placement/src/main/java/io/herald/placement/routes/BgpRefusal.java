@@ -34,7 +34,7 @@ enum BgpRefusal {
           "correct spec.nodeSelectors of "
               + advertisements
               + ", or give a node the labels that they select";
-      case CONFLICT -> "make spec.localPref of " + advertisements + " equal";
+      case CONFLICT -> "make spec.localPref and spec.asPathPrepend of " + advertisements + " equal";
       case ON_ANOTHER_NODE -> "ask for an address that no node has";
       case NETWORK_UNAVAILABLE -> "repair the node's network plugin";
       case EXCLUDED -> "remove that label from a node";

@@ -167,7 +167,8 @@ public final class RoutingDecision {
                         offer.localPref(),
                         offer.communities(),
                         offer.peers(),
-                        offer.nodes())
+                        offer.nodes(),
+                        offer.asPathPrepend())
                     : offer)
         .toList();
   }

@@ -138,7 +138,8 @@ class LargestMessagesTest {
   void routing_fits_andKeepsEveryRoute(int addresses) {
     List<RoutedAddress> entries = new ArrayList<>();
     for (IpAddress address : ADDRESSES.subList(0, addresses)) {
-      var offers = List.of(new Offer(128, 0, Set.of(), Set.of(), new TreeSet<>(someSpeakers(12))));
+      var offers =
+          List.of(new Offer(128, 0, Set.of(), Set.of(), new TreeSet<>(someSpeakers(12)), 0));
       for (int i = 0; i < SERVICES / addresses; i++) {
         entries.add(new RoutedAddress(address, service(), offers));
       }

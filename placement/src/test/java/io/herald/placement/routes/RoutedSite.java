@@ -195,7 +195,17 @@ final class RoutedSite {
 
     BgpAdvertisement build() {
       return new BgpAdvertisement(
-          name, length, length6, localPref, communities, pools, List.of(), nodes, peers, services);
+          name,
+          length,
+          length6,
+          localPref,
+          communities,
+          pools,
+          List.of(),
+          nodes,
+          peers,
+          services,
+          0);
     }
   }
 }

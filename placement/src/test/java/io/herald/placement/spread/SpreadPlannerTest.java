@@ -538,7 +538,7 @@ class SpreadPlannerTest {
             new RoutedAddress(
                 ADDRESS,
                 services.get(0).key(),
-                List.of(new Offer(32, 0, Set.of(), Set.of(), new TreeSet<>(NODES)))));
+                List.of(new Offer(32, 0, Set.of(), Set.of(), new TreeSet<>(NODES), 0))));
     settle();
     assertThat(reason()).isEqualTo("PathVerified");
 

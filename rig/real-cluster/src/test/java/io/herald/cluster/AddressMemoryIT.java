@@ -131,7 +131,7 @@ class AddressMemoryIT extends TrafficFixture {
         "explain after a pulled cable and an update",
         terminal.run("bin/herald explain " + address).output());
     Figures.print("addresses", command("addresses"));
-    assertThat(describe("web")).containsPattern("nodeAssigned.*took over from " + a);
+    assertThat(describe("web")).containsPattern("FailedOver.*took over from " + a);
   }
 
   @Test

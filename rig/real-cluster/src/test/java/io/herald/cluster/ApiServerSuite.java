@@ -17,6 +17,7 @@ import org.junit.platform.suite.api.Suite;
   ManualYamlIT.class,
   WalkThroughsIT.class,
   FluxIT.class,
+  HelmMigrationIT.class,
   MetalLbChartIT.class,
   CiliumIT.class
 })

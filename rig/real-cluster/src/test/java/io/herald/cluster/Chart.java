@@ -15,11 +15,19 @@ import java.util.Optional;
 final class Chart {
   static final String MISSING = "run rig/real-cluster/helm/install first";
 
+  /** The major version of Helm that tests use unless they name one. */
+  static final int HELM = Integer.getInteger("herald.helm", 3);
+
   private Chart() {}
+
+  /** Returns the script that installs a major version of Helm. */
+  static String installer(int helm) {
+    return "rig/real-cluster/helm/install" + (helm == 3 ? "" : "-" + helm);
+  }
 
   /** Helm for a cluster, if it was built; it takes the same options as kubectl. */
   static Optional<Kubectl> helm(Path kubeconfig) {
-    return Programs.installedBy("rig/real-cluster/helm/install")
+    return Programs.installedBy(installer(HELM))
         .map(folder -> new Kubectl(folder.resolve("helm").toString(), kubeconfig));
   }
 

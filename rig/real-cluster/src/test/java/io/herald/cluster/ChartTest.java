@@ -616,6 +616,39 @@ final class ChartTest {
         .toList();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      speaker.image.tag=v0.16.2 | looks like a version of MetalLB
+      speaker.image.repository=registry.example/metallb/speaker | looks like MetalLB's image
+      speaker.frr.enabled=true,speaker.frr.image.repository=frrouting/frr | looks like the FRR of MetalLB
+      speaker.frr.enabled=true,speaker.frr.image.tag=8.5.2 | looks like a tag of MetalLB's FRR
+      speaker.resources.limits.memory=170Mi | expect it to stall
+      """)
+  void fatalValue_stopsAMigration_unlessItsCheckIsSkipped(String values, String reason) {
+    var refused = template("--set migration.checks=true --set " + values);
+
+    assertThat(refused.succeeded()).isFalse();
+    assertThat(refused.output()).contains(reason, "add values to the list migration.skipChecks");
+    assertThat(
+            template(
+                    "--set migration.checks=true --set migration.skipChecks={values} --set "
+                        + values)
+                .orThrow("helm template"))
+        .contains(reason, "kind: Job");
+  }
+
+  @Test
+  void valuesOfMetalLb0162_takeEffect() {
+    var objects = objects("--set speaker.gratuitousARPInterval=30,speaker.revisionHistoryLimit=3");
+
+    assertThat(find(objects, "DaemonSet").at("/spec/revisionHistoryLimit").asInt()).isEqualTo(3);
+    assertThat(find(objects, "ConfigMap").at("/data/HERALD_ANNOUNCING_REFRESH_INTERVAL").asText())
+        .isEqualTo("30s");
+  }
+
   /** The files have the keys that users have written for MetalLB's chart. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(

@@ -7,7 +7,6 @@ import io.herald.lab.Opened;
 import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.model.testing.LongRunning;
-import io.herald.model.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Replaces the real MetalLB, installed from its chart, as docs/migrating.md says, and goes back.
+ * The property {@code herald.metallb} names a folder with that chart in {@code chart}, and with its
+ * images in {@code controller.tar} and {@code speaker.tar}.
  */
 @Tag("cluster")
 @LongRunning
@@ -61,8 +63,10 @@ class MetalLbChartIT {
   @Test
   void helmUpgrade_andRollback_keepEveryAddressOnItsNode(@TempDir Path folder) throws IOException {
     SharedCluster.requirePrerequisites();
-    var built = Programs.installedBy("rig/real-cluster/metallb/build");
-    Prerequisites.require(built.isPresent(), "run rig/real-cluster/metallb/build first");
+    var built = Optional.ofNullable(System.getProperty("herald.metallb")).map(Path::of);
+    Assumptions.assumeTrue(
+        built.isPresent(),
+        "no chart and images of MetalLB: name their folder with -Dherald.metallb=FOLDER");
     herald = TestCluster.start(3);
     var terminal = Terminal.inCopy(herald.cluster(), folder).withHelm();
     Files.writeString(folder.resolve("values.yaml"), VALUES);

@@ -249,7 +249,9 @@ class MigrationIT {
     var steps =
         steps()
             .replace("bin/herald ", "kubectl herald ")
-            .replaceAll("--image=.* -- ", "--image=localhost/team/herald:1.2.3 -- ")
+            .replaceAll(
+                "kubectl kustomize .* -f -",
+                "kubectl herald preflight -f herald-metallb-system-node-rules.yaml")
             .replace(
                 PAGE.script("Start Herald"),
                 new Manual("docs/releases.md").script("Replace MetalLB"));
@@ -259,7 +261,7 @@ class MigrationIT {
   /** Returns the page's steps as a script, for a MetalLB that has no flags to carry over. */
   private static String steps() {
     return Stream.of(
-            "Look at the difference",
+            "Preview the result",
             "Carry over MetalLB's flags",
             "Choose the manifests",
             "Stop MetalLB",
@@ -277,7 +279,9 @@ class MigrationIT {
     assertThat(before).hasSize(8 + MANY);
     var annotations = annotations();
 
-    terminal.succeed(steps);
+    // The imitated MetalLB has a BGPPeer, and HelmMigrationIT covers the test of the ports.
+    terminal.succeed(
+        bgp ? steps : steps.replace("herald preflight", "herald preflight --skip bgp,ports"));
     assertThat(
             herald
                 .kubectl(

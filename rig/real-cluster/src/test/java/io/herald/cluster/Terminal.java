@@ -63,8 +63,12 @@ final class Terminal {
 
   /** Puts Helm on the search path, or skips the test if it has not been built. */
   Terminal withHelm() {
-    var helm = Programs.installedBy("rig/real-cluster/helm/install");
-    Prerequisites.require(helm.isPresent(), Chart.MISSING);
+    return withHelm(Chart.HELM);
+  }
+
+  Terminal withHelm(int version) {
+    var helm = Programs.installedBy(Chart.installer(version));
+    Prerequisites.require(helm.isPresent(), "run " + Chart.installer(version) + " first");
     succeed("ln -s '%s/helm' programs/".formatted(helm.orElseThrow()));
     return this;
   }

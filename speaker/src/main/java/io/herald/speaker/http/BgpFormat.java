@@ -42,6 +42,7 @@ public final class BgpFormat {
         field("prefix", route.prefix()),
         field("peers", new TreeSet<>(route.peers())),
         field("localPref", route.localPref()),
+        field("asPathPrepend", route.asPathPrepend()),
         field("communities", route.communities().stream().map(String::valueOf).sorted().toList()));
   }
 }

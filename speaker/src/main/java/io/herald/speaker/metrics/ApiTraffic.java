@@ -16,11 +16,13 @@ import io.herald.model.api.WriteProblem;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -154,6 +156,11 @@ public final class ApiTraffic {
     @Override
     public CompletionStage<PasswordAnswer> readPassword(String secret) {
       return api.readPassword(secret);
+    }
+
+    @Override
+    public CompletionStage<Map<ServiceKey, String>> readLastAnnouncers(Set<ServiceKey> services) {
+      return api.readLastAnnouncers(services);
     }
 
     @Override

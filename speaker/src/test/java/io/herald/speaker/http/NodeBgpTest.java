@@ -89,7 +89,7 @@ class NodeBgpTest {
             new RoutedAddress(
                 IpAddress.parse("fd99::1"),
                 new ServiceKey("default", "web"),
-                List.of(new Offer(128, 0, Set.of(), Set.of(), announcing)))));
+                List.of(new Offer(128, 0, Set.of(), Set.of(), announcing, 0)))));
   }
 
   private static Session session(boolean up, String state) {

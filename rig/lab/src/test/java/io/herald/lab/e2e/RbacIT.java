@@ -24,6 +24,9 @@ class RbacIT {
   private static final Map<Grant, String> UNUSED_IN_THE_LAB =
       Map.ofEntries(
           Map.entry(
+              new Grant("", "", "events", "list", ""),
+              "MetalLB's last announcements: HelmMigrationIT"),
+          Map.entry(
               new Grant(Cluster.HERALD, "", "pods", "list", ""),
               "Cluster Bootstrap finds the other speakers: RightsIT; here it has a plain list"),
           Map.entry(
