@@ -93,7 +93,8 @@ class ChartIT {
     var address = herald.awaitAddress("web");
 
     // Helm adopts the objects that kustomize has installed.
-    var notes = helm(PAGE.script("Install with Helm"), "--set controller.logLevel=info");
+    var adoption = Chart.HELM == 3 ? "" : "--server-side=false ";
+    var notes = helm(PAGE.script("Install with Helm"), adoption + "--set controller.logLevel=info");
     assertThat(notes).contains("Without effect").contains("controller.logLevel");
     assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(image);
     assertThat(herald.awaitPage(address)).startsWith("web-");
