@@ -15,7 +15,7 @@
 - {case: hold time 3.9 s, kind: BGPPeer, spec: {myASN: 64500, peerASN: 64501, peerAddress: 10.0.0.1, holdTime: 3.9s, keepaliveTime: 1s}}
 - {case: empty texts as MetalLB writes them, kind: BGPPeer, spec: {myASN: 64500, peerASN: 64501, peerAddress: 10.0.0.1, interface: "", sourceAddress: "", routerID: "", password: "", passwordSecret: {}, ebgpMultiHop: false}}
 - {case: every pool to every peer, kind: BGPAdvertisement}
-- {case: every field of a BGP advertisement, kind: BGPAdvertisement, spec: {aggregationLength: 24, aggregationLengthV6: 64, localPref: 4294967295, communities: ["65535:65535", "large:4294967295:0:1", no-export], ipAddressPools: [a], ipAddressPoolSelectors: [{matchLabels: {a: b}}], nodeSelectors: [{}], peers: [a, b]}}
+- {case: every field of a BGP advertisement, kind: BGPAdvertisement, spec: {aggregationLength: 24, aggregationLengthV6: 64, localPref: 4294967295, asPathPrepend: 10, communities: ["65535:65535", "large:4294967295:0:1", no-export], ipAddressPools: [a], ipAddressPoolSelectors: [{matchLabels: {a: b}}], nodeSelectors: [{}], peers: [a, b]}}
 - {case: service selectors without aggregation, kind: BGPAdvertisement, spec: {serviceSelectors: [{matchLabels: {a: b}}]}}
 - {case: bounds of a profile, kind: BFDProfile, spec: {receiveInterval: 10, transmitInterval: 60000, echoInterval: 10, detectMultiplier: 2, minimumTtl: 254, echoMode: true, passiveMode: true}}
 - {case: any peer of the same AS several hops away, kind: BGPPeer, spec: {myASN: 64500, dynamicASN: internal, peerAddress: 10.0.0.1, ebgpMultiHop: true}}

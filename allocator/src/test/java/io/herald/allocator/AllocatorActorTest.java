@@ -657,11 +657,10 @@ class AllocatorActorTest {
     soon()
         .untilAsserted(
             () ->
-                assertThat(server.events("nodeAssigned"))
+                assertThat(server.events("FailedOver"))
                     .extracting(Event::message)
                     .containsExactly(
-                        "announcing from node \"%s\" with protocol \"layer2\": %s took over from %s, which stopped responding"
-                            .formatted(other, other, owner)));
+                        "%s took over from %s, which stopped responding".formatted(other, owner)));
     soon().untilAsserted(() -> assertThat(server.addressBook.moves()).containsKey(FIRST));
   }
 

@@ -114,7 +114,7 @@ class ServiceReconcilerTest {
             Map.of(),
             Optional.of(
                 new Configuration(
-                    List.of(Pools.pool("p", "192.168.1.0/24")),
+                    List.of(Pools.permissive(Pools.pool("p", "192.168.1.0/24"))),
                     List.of(
                         new L2Advertisement(
                             "all", Set.of(), List.of(), List.of(), Set.of(), List.of(), List.of())),

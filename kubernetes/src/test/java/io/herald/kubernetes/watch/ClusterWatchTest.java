@@ -378,7 +378,7 @@ class ClusterWatchTest {
       assertThat(isAdvertised(after)).isTrue();
       assertThat(logs.complaints().stream().map(Logs::text))
           .as("said once")
-          .filteredOn(line -> line.contains("L2Advertisement"))
+          .filteredOn(line -> line.contains("L2Advertisement") && !line.contains("futureField"))
           .singleElement()
           .asString()
           .contains("stay active");

@@ -24,6 +24,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -258,6 +259,7 @@ final class ChartTest {
   /** Kustomize refuses an object that is rendered twice. */
   @Test
   void chart_throughKustomize_hasTheObjectsOfHelmTemplate(@TempDir Path folder) throws IOException {
+    Assumptions.assumeTrue(Chart.HELM == 3, "kubectl's kustomize passes a flag that Helm 4 lacks");
     var charts = Files.createDirectory(folder.resolve("charts"));
     Chart.run("tar", "-C", charts.toString(), "-xf", FILE).orThrow("tar");
     Files.writeString(

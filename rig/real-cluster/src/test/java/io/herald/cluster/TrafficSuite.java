@@ -20,6 +20,7 @@ import org.junit.platform.suite.api.Suite;
   SilentPodsIT.class,
   UnprobedServicesIT.class,
   AddressMemoryIT.class,
+  TenantsIT.class,
   SilentServiceIT.class,
   NetworkCardsIT.class,
   OnePodIT.class,
