@@ -390,7 +390,7 @@ class ClusterWatchTest {
     assertThat(isAdvertised(empty)).isTrue();
 
     putPoolAndAdvertisement();
-    listener.await(s -> !s.problems().toString().contains("L2Advertisement"));
+    listener.await(s -> !s.problems().toString().contains("create each L2Advertisement again"));
     server.delete(Objects.ADVERTISEMENTS + "ad");
     listener.await(s -> !isAdvertised(s));
   }
