@@ -27,7 +27,7 @@ public record UpdateWithDownNodes(
   public List<String> absentNodes() {
     return pods.stream()
         .filter(this::isAbsent)
-        .map(UpdateWithDownNodes::node)
+        .map(UpdateWithDownNodes::nodeOf)
         .distinct()
         .sorted()
         .toList();
@@ -125,7 +125,7 @@ public record UpdateWithDownNodes(
   }
 
   private boolean isAbsent(JsonObject pod) {
-    return down.contains(node(pod));
+    return down.contains(nodeOf(pod));
   }
 
   private long status(String field) {
@@ -137,7 +137,7 @@ public record UpdateWithDownNodes(
   }
 
   /** Returns a pod's node. Until the pod is scheduled, only its affinity names that node. */
-  private static String node(JsonObject pod) {
+  public static String nodeOf(JsonObject pod) {
     JsonObject spec = Json.child(pod, "spec");
     if (Json.has(spec, "nodeName")) {
       return Json.text(spec, "nodeName");

@@ -86,10 +86,11 @@ public final class PreflightCommand extends Subcommand {
         return SUCCESS;
       }
       List<Refusal> refusals = ofConfiguration(cluster, spec);
-      if (!skipped.contains(Check.IMAGES)) {
-        refusals.addAll(
-            new TestPods(cluster, spec, this::printNote)
-                .run(!skipped.contains(Check.PORTS), START_TIMEOUT));
+      var pods = new TestPods(cluster, spec, this::printNote);
+      if (skipped.contains(Check.IMAGES)) {
+        pods.remove();
+      } else {
+        refusals.addAll(pods.run(!skipped.contains(Check.PORTS), START_TIMEOUT));
       }
       refusals.removeIf(refusal -> skipped.contains(refusal.check()));
       if (!refusals.isEmpty()) {

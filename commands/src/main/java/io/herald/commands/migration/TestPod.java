@@ -1,6 +1,7 @@
 package io.herald.commands.migration;
 
 import com.google.gson.JsonObject;
+import io.herald.commands.client.UpdateWithDownNodes;
 import io.herald.model.json.Json;
 import java.util.Optional;
 import java.util.Set;
@@ -16,20 +17,8 @@ record TestPod(JsonObject pod) {
     return Json.text(pod, "metadata", "name");
   }
 
-  /** Returns the pod's node, which a DaemonSet names in its affinity until it is scheduled. */
   String node() {
-    return Json.objects(
-            pod,
-            "spec",
-            "affinity",
-            "nodeAffinity",
-            "requiredDuringSchedulingIgnoredDuringExecution",
-            "nodeSelectorTerms")
-        .stream()
-        .flatMap(term -> Json.objects(term, "matchFields").stream())
-        .flatMap(match -> Json.texts(match, "values").stream())
-        .findFirst()
-        .orElse(Json.text(pod, "spec", "nodeName"));
+    return UpdateWithDownNodes.nodeOf(pod);
   }
 
   String address() {

@@ -3,9 +3,11 @@ package io.herald.commands.migration;
 import com.google.gson.JsonObject;
 import io.herald.commands.access.AccessException;
 import io.herald.commands.access.ClusterAccess;
+import io.herald.commands.client.DownNodes;
 import io.herald.commands.migration.Check.Refusal;
 import io.herald.model.json.Json;
 import io.herald.model.state.NodeProblems;
+import io.herald.runtime.threads.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -15,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Runs a test pod on every node that will have a speaker, first to see that the images start, and
@@ -49,36 +50,23 @@ final class TestPods {
 
   private final ClusterAccess cluster;
   private final TestPodSpec spec;
-  private final Set<String> readyNodes;
+  private final Consumer<String> note;
+  private final Set<String> downNodes;
   private final String core;
   private final String daemonSets;
 
   TestPods(ClusterAccess cluster, TestPodSpec spec, Consumer<String> note) throws AccessException {
     this.cluster = cluster;
     this.spec = spec;
+    this.note = note;
     core = "/api/v1/namespaces/" + spec.namespace();
     daemonSets = "/apis/apps/v1/namespaces/" + spec.namespace() + "/daemonsets";
-    Map<Boolean, Set<String>> byReadiness =
-        cluster.list("/api/v1/nodes").stream()
-            .collect(
-                Collectors.partitioningBy(
-                    TestPods::isReady,
-                    Collectors.mapping(
-                        node -> Json.text(node, "metadata", "name"), Collectors.toSet())));
-    readyNodes = byReadiness.getOrDefault(true, Set.of());
-    Set<String> others = byReadiness.getOrDefault(false, Set.of());
-    if (!others.isEmpty()) {
+    downNodes = DownNodes.read(cluster);
+    if (!downNodes.isEmpty()) {
       note.accept(
-          "these nodes are not ready, and are not tested: " + NodeProblems.names(others.stream()));
+          "these nodes are not ready, and are not tested: "
+              + NodeProblems.names(downNodes.stream()));
     }
-  }
-
-  private static boolean isReady(JsonObject node) {
-    return Json.objects(node, "status", "conditions").stream()
-        .anyMatch(
-            condition ->
-                Json.text(condition, "type").equals("Ready")
-                    && Json.text(condition, "status").equals("True"));
   }
 
   /**
@@ -87,6 +75,9 @@ final class TestPods {
    * @param timeout how long the pods get to pull their images and start
    */
   List<Refusal> run(boolean testsPorts, Duration timeout) throws IOException {
+    // A test pod that outlived this process would keep its node's speaker from opening its port.
+    Thread cleanup = Threads.daemon("herald-preflight-cleanup", this::deleteAtExit);
+    Runtime.getRuntime().addShutdownHook(cleanup);
     try {
       List<Refusal> refusals = start(List.of(), timeout);
       List<String> peers = pods().stream().map(TestPod::address).sorted().limit(MAX_PEERS).toList();
@@ -97,6 +88,29 @@ final class TestPods {
       return refusals;
     } finally {
       remove();
+      Runtime.getRuntime().removeShutdownHook(cleanup);
+    }
+  }
+
+  private void deleteAtExit() {
+    try {
+      delete();
+    } catch (AccessException e) {
+      note.accept(
+          "delete the DaemonSet "
+              + TestPodSpec.NAME
+              + " before you start Herald: "
+              + e.getMessage());
+    }
+  }
+
+  private void delete() throws AccessException {
+    try {
+      cluster.delete(daemonSets + "/" + TestPodSpec.NAME);
+    } catch (AccessException e) {
+      if (!e.isNotFound()) {
+        throw e;
+      }
     }
   }
 
@@ -213,7 +227,7 @@ final class TestPods {
         .list(core + "/pods", Map.of("labelSelector", TestPodSpec.LABEL + "=" + TestPodSpec.NAME))
         .stream()
         .map(TestPod::new)
-        .filter(pod -> readyNodes.contains(pod.node()))
+        .filter(pod -> !downNodes.contains(pod.node()))
         .toList();
   }
 
@@ -221,13 +235,7 @@ final class TestPods {
    * Deletes the test pods, also those of an interrupted run, and waits until their port is free.
    */
   void remove() throws IOException {
-    try {
-      cluster.delete(daemonSets + "/" + TestPodSpec.NAME);
-    } catch (AccessException e) {
-      if (!e.isNotFound()) {
-        throw e;
-      }
-    }
+    delete();
     Refusal left =
         Check.IMAGES.refuse(
             "the pods of the DaemonSet " + TestPodSpec.NAME + " do not end", "delete them");
